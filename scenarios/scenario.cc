@@ -66,7 +66,7 @@ ScenarioResult RunOnce(const Scenario& scenario, const std::vector<std::string>&
   }
   Run run(*harness, traced ? [&trace](const std::string& clause) { trace.OnFault(0, clause); } : Run::OnTell());
   scenario.script(run);
-  if (traced) trace.Add("closing", {});
+  if (traced) trace.Add(EventType::kClosing, {});
   if (run.unmet().empty()) run.Examine();
   if (traced) result.story = StoryOf(trace, experiment);
   result.summary = run.summary();

@@ -16,7 +16,7 @@ Trace::Fields AnswerOf(const KvTrace& trace, Operation operation, const absl::St
   // Reads are classified like writes, so that the story can tell a refusal from a missing answer.
   operation.outcome = OutcomeOf(Operation::Kind::kPut, status);
   Trace::Fields answer = trace.AnswerOf(static_cast<uint64_t>(operation.client), operation);
-  if (!status.ok()) answer["why"] = std::string(status.message());
+  if (!status.ok()) answer.Set(field::kWhy, std::string(status.message()));
   return answer;
 }
 
@@ -55,25 +55,27 @@ void TracedHarness::Propose(int node, const std::string& command, Duration timeo
   Writer& writer = writers_[command];
   if (++writer.attempts == 1) writer.client = ++clients_;
   const Operation operation{.client = writer.client, .kind = Operation::Kind::kPut, .key = put.key, .value = put.value};
-  trace_.Add("call", trace_.CallOf(static_cast<uint64_t>(writer.client), writer.attempts, node, operation));
+  trace_.Add(EventType::kCall, trace_.CallOf(static_cast<uint64_t>(writer.client), writer.attempts, node, operation));
   SimHarness::Propose(node, command, timeout,
                       [&trace = trace_, operation, done = std::move(done)](absl::StatusOr<Applied> applied) mutable {
                         Trace::Fields answer = AnswerOf(trace, operation, applied.status());
-                        if (applied.ok())
-                          answer.update({{"index", applied->at.index.value}, {"term", applied->at.term.value}});
-                        trace.Add("answer", answer);
+                        if (applied.ok()) {
+                          answer.Set(field::kIndex, applied->at.index.value);
+                          answer.Set(field::kTerm, applied->at.term.value);
+                        }
+                        trace.Add(EventType::kAnswer, answer);
                         done(std::move(applied));
                       });
 }
 
 void TracedHarness::Read(int node, const std::string& key, Duration timeout, ReadCallback done) {
   Operation operation{.client = ++clients_, .kind = Operation::Kind::kGet, .key = key};
-  trace_.Add("call", trace_.CallOf(static_cast<uint64_t>(clients_), 1, node, operation));
+  trace_.Add(EventType::kCall, trace_.CallOf(static_cast<uint64_t>(clients_), 1, node, operation));
   SimHarness::Read(
       node, key, timeout,
       [&trace = trace_, operation, done = std::move(done)](absl::StatusOr<std::optional<std::string>> value) mutable {
         if (value.ok()) operation.value = *value;
-        trace.Add("answer", AnswerOf(trace, operation, value.status()));
+        trace.Add(EventType::kAnswer, AnswerOf(trace, operation, value.status()));
         done(std::move(value));
       });
 }
@@ -81,10 +83,10 @@ void TracedHarness::Read(int node, const std::string& key, Duration timeout, Rea
 Story StoryOf(const Trace& trace, const Experiment& experiment) {
   // The scenario reports the violations itself, but a story needs at least one verdict.
   const LabResult result{.events = trace.notable_events(), .verdicts = {LabVerdict{}}};
-  const auto fault = std::ranges::find(result.events, "fault", &TraceEvent::type);
+  const auto fault = std::ranges::find(result.events, EventType::kFault, &TraceEvent::type);
   if (fault == result.events.end()) return {};
-  const auto call = std::ranges::find(fault, result.events.end(), "call", &TraceEvent::type);
-  const uint64_t focus = call == result.events.end() ? 0 : call->Number("op");
+  const auto call = std::ranges::find(fault, result.events.end(), EventType::kCall, &TraceEvent::type);
+  const uint64_t focus = call == result.events.end() ? 0 : call->Get(field::kOp);
   Story story = TellStory(experiment, result, {.focus = focus});
   std::erase_if(story.steps, [&](const StoryStep& step) { return step.events.back() < fault->position; });
   DropAftermath(story.steps);

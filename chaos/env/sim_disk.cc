@@ -15,10 +15,6 @@ constexpr uint64_t kPage = 4096;
 
 absl::Status DeadError(const std::string& path) { return absl::InternalError(absl::StrCat(path, ": process is dead")); }
 
-absl::Status InputOutputError(const std::string& path, const char* call) {
-  return absl::InternalError(absl::StrCat(path, ": ", call, ": Input/output error"));
-}
-
 }  // namespace
 
 class SimDisk::OpenFile : public File {
@@ -32,10 +28,10 @@ class SimDisk::OpenFile : public File {
       // Part of the data is written, but the caller cannot know which part.
       const size_t done = disk_.random_.Below(data.size() + 1);
       if (done > 0) Record(*inode_, {.offset = offset, .data = std::string(data.substr(0, done))});
-      return InputOutputError(path_, "write");
+      return absl::InternalError(disk_.NoteFailure(Failure::kInputOutput, path_, "write"));
     }
     if (!disk_.CanGrow(*inode_, offset + data.size())) {
-      return absl::InternalError(absl::StrCat(path_, ": write: No space left on device"));
+      return absl::InternalError(disk_.NoteFailure(Failure::kNoSpace, path_, "write"));
     }
     Record(*inode_, {.offset = offset, .data = std::string(data)});
     disk_.uncharged_bytes_ += data.size();
@@ -45,7 +41,7 @@ class SimDisk::OpenFile : public File {
   absl::Status Reserve(uint64_t from, uint64_t to) override {
     if (run_ != disk_.run_) return DeadError(path_);
     if (!disk_.CanGrow(*inode_, to)) {
-      return absl::ResourceExhaustedError(absl::StrCat(path_, ": fallocate: No space left on device"));
+      return absl::ResourceExhaustedError(disk_.NoteFailure(Failure::kNoSpace, path_, "fallocate"));
     }
     const uint64_t size = inode_->current.size();
     if (from < size) Record(*inode_, {.offset = from, .data = std::string(std::min(to, size) - from, '\0')});
@@ -164,7 +160,7 @@ absl::StatusOr<std::string> SimDisk::ReadPart(const std::string& path, uint64_t 
   const std::string& whole = inode->current;
   const auto bad = inode->unreadable.lower_bound(offset / kSector * kSector);
   if (bad != inode->unreadable.end() && std::max(*bad, offset) - offset < size)
-    return absl::DataLossError(InputOutputError(path, "read").message());
+    return absl::DataLossError(absl::StrCat(path, ": read: Input/output error"));
   return offset < whole.size() ? whole.substr(offset, size) : std::string();
 }
 
@@ -206,7 +202,7 @@ absl::Status SimDisk::Remove(const std::string& path) {
 absl::Status SimDisk::ReplaceAtomically(const std::string& path, std::string_view contents) {
   auto inode = std::make_shared<Inode>();
   if (!CanGrow(*inode, contents.size()))
-    return absl::ResourceExhaustedError(absl::StrCat(path, ": write: No space left on device"));
+    return absl::ResourceExhaustedError(NoteFailure(Failure::kNoSpace, path, "write"));
   Record(*inode, {.offset = 0, .data = std::string(contents)});
   absl::Status synced = SyncInode(path, *inode);
   if (!synced.ok()) return synced;
@@ -235,8 +231,15 @@ absl::StatusOr<std::unique_ptr<FileLock>> SimDisk::Lock(const std::string& path)
   return std::make_unique<HeldLock>(*this, path);
 }
 
+std::string SimDisk::NoteFailure(Failure failure, const std::string& path, const char* call) {
+  last_failure_ = failure;
+  return absl::StrCat(path, ": ", call,
+                      failure == Failure::kNoSpace ? ": No space left on device" : ": Input/output error");
+}
+
 void SimDisk::Fail(Crash crash) {
   ++run_;
+  last_failure_.reset();
   locks_.clear();
   CancelCrash();
   fail_next_write_ = fail_next_sync_ = false;
@@ -411,7 +414,7 @@ absl::Status SimDisk::SyncInode(const std::string& path, Inode& inode) {
     // operating system marks the pages as clean even if writing them failed.
     for (const Change& change : inode.changes) SurviveInPart(inode, change, /*garbled_permille=*/0);
     inode.changes.clear();
-    return InputOutputError(path, "sync");
+    return absl::InternalError(NoteFailure(Failure::kInputOutput, path, "sync"));
   }
   NotifyObserver(Seen::kSynced, inode);
   for (const Change& change : inode.changes) Persist(inode, change);

@@ -133,6 +133,10 @@ class SimDisk : public FileSystem {
   enum class Seen { kSynced, kSyncFailed, kFoundUnsynced };
   void SetObserver(std::function<void(Seen, uint64_t bytes)> watch) { watch_ = std::move(watch); }
 
+  // Why the latest failed write or sync since the last crash has failed.
+  enum class Failure { kNoSpace, kInputOutput };
+  std::optional<Failure> last_failure() const { return last_failure_; }
+
   // Returns the part of the file that is certain to survive a power failure. Empty if the file does not exist.
   std::string DurableContents(const std::string& path) const;
 
@@ -159,6 +163,8 @@ class SimDisk : public FileSystem {
   static void Record(Inode& inode, Change change);
   void NotifyObserver(Seen what, const Inode& inode) const;
   absl::Status SyncInode(const std::string& path, Inode& inode);
+  // Records the failure, and returns the message of its error.
+  std::string NoteFailure(Failure failure, const std::string& path, const char* call);
   bool CanGrow(const Inode& inode, uint64_t size) const;
   void LosePower(Inode& inode);
   void SurviveInPart(Inode& inode, const Change& change, uint32_t garbled_permille);
@@ -188,6 +194,7 @@ class SimDisk : public FileSystem {
   uint64_t capacity_ = UINT64_MAX;
   bool fail_next_write_ = false;
   bool fail_next_sync_ = false;
+  std::optional<Failure> last_failure_;
   bool tears_ = false;
   Time stalled_until_{};
   Duration slower_by_{};

@@ -18,7 +18,8 @@ constexpr size_t kMaxTracedValues = 8;
 class Recorder : public Trace {
  public:
   explicit Recorder(const Experiment& experiment)
-      : Trace(IdsOf(experiment), [this](std::string_view data) { return CommandText(application(), data); }),
+      : Trace(IdsOf(experiment),
+              [this](std::string_view data) { return CommandDescription{CommandText(application(), data)}; }),
         brief_(experiment.brief),
         nodes_(IdsOf(experiment).size()) {}
 
@@ -38,6 +39,10 @@ class Recorder : public Trace {
     evidence_.has_faults = evidence_.has_faults || number > 0;
     if (!brief_) NoteLinks(*cluster_);
   }
+  void OnFaultEnded(const std::string& what) override {
+    Trace::OnFaultEnded(what);
+    if (!brief_) NoteLinks(*cluster_);
+  }
 
   void OnSent(const Message& message) override {
     if (!brief_) {
@@ -52,21 +57,21 @@ class Recorder : public Trace {
     }
   }
 
-  void OnProcess(int node, Process what, const std::string& why) override {
-    Trace::OnProcess(node, what, why);
+  void OnProcess(int node, Process what, Cause cause, const std::string& why) override {
+    Trace::OnProcess(node, what, cause, why);
     if (what != Process::kPaused && what != Process::kResumed && what != Process::kStarted) nodes_[node].process = {};
   }
 
   void OnApplied(int node, const Entry& entry, const RawStateMachine& machine) override {
     evidence_.log.try_emplace(entry.index, entry);
-    if (IsStateAt(machine, entry.index)) Observe("apply", node, entry.position(), machine);
+    if (IsStateAt(machine, entry.index)) Observe(EventType::kApply, node, entry.position(), machine);
   }
 
   void OnStateLoaded(int node, LogPosition at, const RawStateMachine& machine) override {
     NodeHistory& history = nodes_[node];
     history.process.snapshot = {.index = at.index, .moment = Next(), .applied_before = history.process.applied};
     if (history.snapshots.contains(at.index)) history.process.snapshot->origin = history.snapshots.at(at.index);
-    Observe("loaded", node, at, machine);
+    Observe(EventType::kLoaded, node, at, machine);
   }
 
   void OnSnapshotTaken(int node, LogPosition at) override {
@@ -80,34 +85,39 @@ class Recorder : public Trace {
     const std::string text = Abbreviated(RequestText(application(), operation.request));
     events_of_operation_[operation.number].push_back(size());
     evidence_.operations[operation.number] = operation;
-    Add("call", {{"op", kFirstOfTheSwarm + operation.number},
-                 {"client", operation.client},
-                 {"attempt", 1},
-                 {"node", id(node)},
-                 {"do", operation.request.is_read ? "get" : "command"},
-                 {"key", operation.request.is_read ? text : ""},
-                 {"text", text}});
+    Add(EventType::kCall, {{field::kOp, kFirstOfTheSwarm + operation.number},
+                           {field::kClient, operation.client},
+                           {field::kAttempt, 1},
+                           {field::kNode, id(node)},
+                           {field::kDo, operation.request.is_read ? "get" : "command"},
+                           {field::kKey, operation.request.is_read ? text : ""},
+                           {field::kText, text}});
   }
 
   void OnAnswer(int node, const Operation& operation) override {
-    Fields fields = {{"op", kFirstOfTheSwarm + operation.number}, {"by", id(node)}};
+    Fields fields = {{field::kOp, kFirstOfTheSwarm + operation.number}, {field::kBy, id(node)}};
     if (operation.outcome == Operation::Outcome::kOk) {
       const std::string text = Abbreviated(ResponseText(application(), operation));
-      fields.update({{"outcome", "ok"}, {"text", text}, {"value", text}});
+      fields.Set(field::kOutcome, "ok");
+      fields.Set(field::kText, text);
+      fields.Set(field::kValue, text);
     } else if (operation.outcome == Operation::Outcome::kFailed) {
-      fields.update({{"outcome", "refused"}, {"text", "refused"}});
+      fields.Set(field::kOutcome, "refused");
+      fields.Set(field::kText, "refused");
     } else {
-      fields.update({{"outcome", "unknown"}, {"text", "no answer"}});
+      fields.Set(field::kOutcome, "unknown");
+      fields.Set(field::kText, "no answer");
     }
     events_of_operation_[operation.number].push_back(size());
     evidence_.operations[operation.number] = operation;
-    Add("answer", fields);
+    Add(EventType::kAnswer, fields);
   }
 
   void OnFinished(const SimulationResult& result) override {
     evidence_.simulation = result;
     evidence_.end = Next();
-    if (result.verdict != Verdict::kPassed) Add("finding", {{"checker", "simulator"}, {"text", result.violation}});
+    if (result.verdict != Verdict::kPassed)
+      Add(EventType::kFinding, {{field::kChecker, "simulator"}, {field::kText, result.violation}});
     for (const uint64_t number : result.contradicting) {
       for (const size_t event : events_of_operation_[number]) evidence_.contradicting_events.push_back(event);
     }
@@ -134,7 +144,7 @@ class Recorder : public Trace {
     if (sent.contains(snapshot)) nodes_[message.to].snapshots.try_emplace(snapshot, sent.at(snapshot));
   }
 
-  void Observe(const char* event, int node, LogPosition at, const RawStateMachine& machine) {
+  void Observe(EventType event, int node, LogPosition at, const RawStateMachine& machine) {
     NodeHistory& history = nodes_[node];
     history.process.applied = at.index;
     history.reached[at.index] = Next();
@@ -144,11 +154,14 @@ class Recorder : public Trace {
                               application().Digest(machine),
                               application().DescribeState(machine),
                               history.process.snapshot};
-    Fields values = Fields::object();
+    auto values = field::Json::object();
     for (const auto& [name, value] : state.values) {
       if (values.size() < kMaxTracedValues) values[name] = Abbreviated(value);
     }
-    Add(event, {{"node", id(node)}, {"index", at.index.value}, {"term", at.term.value}, {"state", values}});
+    Add(event, {{field::kNode, id(node)},
+                {field::kIndex, at.index.value},
+                {field::kTerm, at.term.value},
+                {field::kState, values}});
 
     const ObservedState& first = evidence_.first_states.try_emplace(at.index, state).first->second;
     const std::string& violation = cluster_->safety_checker().violation();

@@ -125,6 +125,11 @@ void Nemesis::Report(const std::string& what) {
   if (SimObserver* observer = cluster_.observer()) observer->OnFault(0, what);
 }
 
+void Nemesis::ReportEnd(const std::string& what) {
+  cluster_.LogTrace(what);
+  if (SimObserver* observer = cluster_.observer()) observer->OnFaultEnded(what);
+}
+
 void Nemesis::Later(Duration delay, std::function<void()> action) {
   scheduler_.At(scheduler_.now() + delay, kEnvironment, [this, action = std::move(action)] {
     if (!stopped_) action();
@@ -258,7 +263,7 @@ void Nemesis::Isolate(int node) {
   Report(absl::StrCat("the network cuts ", cluster_.id(node), " off from the other nodes"));
   Later(RandomFaultDuration(), [this, node, ids] {
     Heal(ids);
-    Report(absl::StrCat("the isolation of ", cluster_.id(node), " ends"));
+    ReportEnd(absl::StrCat("the isolation of ", cluster_.id(node), " ends"));
   });
 }
 
@@ -269,8 +274,8 @@ void Nemesis::CutDataChannel(int node) {
   if (data_channel_is_cut_) return;
   const auto set_cut = [this, node](bool cut) {
     data_channel_is_cut_ = cut;
-    Report(cut ? absl::StrCat("the links of ", cluster_.id(node), " now carry heartbeats and votes, but no entries")
-               : absl::StrCat("the loss of entries on the links of ", cluster_.id(node), " ends"));
+    cut ? Report(absl::StrCat("the links of ", cluster_.id(node), " now carry heartbeats and votes, but no entries"))
+        : ReportEnd(absl::StrCat("the loss of entries on the links of ", cluster_.id(node), " ends"));
     cluster_.Disturb(node);
     for (int i = 0; i < cluster_.size(); ++i) cluster_.link(node, i).data_cut = cluster_.link(i, node).data_cut = cut;
   };
@@ -299,7 +304,7 @@ void Nemesis::Partition() {
   }
   Later(RandomFaultDuration(), [this, ids, splits] {
     Heal(ids);
-    if (splits) Report("the partition ends");
+    if (splits) ReportEnd("the partition ends");
   });
 }
 
@@ -319,7 +324,7 @@ void Nemesis::CutOneWay() {
   if (!ids.empty()) Report("the network now loses all messages " + way);
   Later(RandomFaultDuration(), [this, way, ids] {
     Heal(ids);
-    if (!ids.empty()) Report(absl::StrCat("the loss of messages ", way, " ends"));
+    if (!ids.empty()) ReportEnd(absl::StrCat("the loss of messages ", way, " ends"));
   });
 }
 
@@ -359,7 +364,7 @@ void Nemesis::DegradeLinks() {
     }
   }
   Later(RandomFaultDuration(), [this, links] {
-    Report("the fault of the unreliable links ends");
+    ReportEnd("the fault of the unreliable links ends");
     for (const auto& [i, j] : links) cluster_.link(i, j) = settings_.links;
   });
 }
@@ -469,7 +474,7 @@ void Nemesis::DiskFault(Fault fault, int node) {
       disk.SetExtraLatency(random().Between(2ms, 100ms));
       return Later(RandomFaultDuration(), [this, &disk, name] {
         disk.SetExtraLatency(Duration(0));
-        Report(absl::StrCat("the slow period of ", name, " ends"));
+        ReportEnd(absl::StrCat("the slow period of ", name, " ends"));
       });
     case Fault::kStalledDisk: {
       const Duration stall = RandomFaultDuration();
@@ -498,7 +503,7 @@ void Nemesis::DiskFault(Fault fault, int node) {
       return Later(RandomFaultDuration(), [this, &disk, name] {
         disk.SetFull(false);
         disk.SetCapacity(UINT64_MAX);
-        Report(absl::StrCat("the lack of space on ", name, " ends"));
+        ReportEnd(absl::StrCat("the lack of space on ", name, " ends"));
       });
   }
 }

@@ -38,6 +38,7 @@ class Nemesis {
   // Tells the trace and the observer what a fault does. The lab's stories use `what` as a sentence. If its last word is
   // "ends", they show it as a repair.
   void Report(const std::string& what);
+  void ReportEnd(const std::string& what);
   // Runs `action` after `delay`, unless Stop was called before.
   void Later(Duration delay, std::function<void()> action);
 

@@ -11,6 +11,8 @@
 #include "chaos/sim/stray_node.h"
 #include "raft/machine/envelope.h"
 #include "raft/repair/directory_report.h"
+#include "raft/machine/user_code_error.h"
+#include "raft/state/errors.h"
 #include "raft/storage/wal/log_end.h"
 #include "raftly/advanced/check.h"
 
@@ -135,7 +137,8 @@ void SimCluster::Start(int node) {
       NotifyProcessEvent(node, SimObserver::Process::kStarted);
       return LogTrace(absl::StrCat(ids_[node], " starts", machine.lost_directory ? " with a new data directory" : ""));
     }
-    NotifyProcessEvent(node, SimObserver::Process::kStartFailed, std::string(started.message()));
+    NotifyProcessEvent(node, SimObserver::Process::kStartFailed, std::string(started.message()),
+                       CauseOfFailure(node, started));
     LogTrace(absl::StrCat(ids_[node], " does not start: ", started.ToString()));
     EndRun(node, machine.disk.dying() ? SimDisk::Crash::kPower : SimDisk::Crash::kProcess);
     if (absl::IsFailedPrecondition(started)) {
@@ -158,8 +161,9 @@ void SimCluster::StartWithFailingPower(int node, uint64_t syncs) {
 void SimCluster::Crash(int node, SimDisk::Crash crash) {
   if (!up(node)) return;
   const bool power = crash == SimDisk::Crash::kPower;
+  const bool shutdown = !power && machines_[node]->run->stopping;
   NotifyProcessEvent(node, power ? SimObserver::Process::kPowerLost : SimObserver::Process::kKilled,
-                     !power && machines_[node]->run->stopping ? "shutdown" : "");
+                     shutdown ? "shutdown" : "", shutdown ? SimObserver::Cause::kShutdown : SimObserver::Cause::kOther);
   LogTrace(absl::StrCat(ids_[node], power ? " loses power" : " is killed"));
   EndRun(node, crash);
 }
@@ -230,7 +234,8 @@ void SimCluster::SchedulePeerFailureReport(int node, int failed_peer, Duration a
 
 void SimCluster::OnFatal(NodeRun& run, const absl::Status& why) {
   if (!run.alive) return;
-  NotifyProcessEvent(run.index, SimObserver::Process::kAborted, std::string(why.message()));
+  NotifyProcessEvent(run.index, SimObserver::Process::kAborted, std::string(why.message()),
+                     CauseOfFailure(run.index, why));
   LogTrace(absl::StrCat(ids_[run.index], " aborts: ", why.ToString()));
   Machine& machine = *machines_[run.index];
   machine.repair_failed = absl::IsDataLoss(why) && machine.damaged && run.node->status().repairing;
@@ -385,8 +390,17 @@ void SimCluster::SetObserver(SimObserver* observer) {
   }
 }
 
-void SimCluster::NotifyProcessEvent(int node, SimObserver::Process what, const std::string& why) {
-  if (observer_ != nullptr) observer_->OnProcess(node, what, why);
+void SimCluster::NotifyProcessEvent(int node, SimObserver::Process what, const std::string& why,
+                                    SimObserver::Cause cause) {
+  if (observer_ != nullptr) observer_->OnProcess(node, what, cause, why);
+}
+
+SimObserver::Cause SimCluster::CauseOfFailure(int node, const absl::Status& why) {
+  using Cause = SimObserver::Cause;
+  if (absl::IsDataLoss(why) || IsCorruptBeyondRepair(why)) return Cause::kCorruptData;
+  if (IsUserCodeError(why) || !(absl::IsInternal(why) || absl::IsResourceExhausted(why))) return Cause::kOther;
+  const std::optional<SimDisk::Failure> failure = disk(node).last_failure();
+  return !failure ? Cause::kOther : failure == SimDisk::Failure::kNoSpace ? Cause::kDiskFull : Cause::kDiskError;
 }
 
 void SimCluster::Carry(const InMemEnvelope& envelope, Task deliver) {

@@ -271,7 +271,9 @@ class SimCluster {
   void EndClones(int node);
   bool ActsAsOldCopy(int node) const;
   void Carry(const InMemEnvelope& envelope, Task deliver);
-  void NotifyProcessEvent(int node, SimObserver::Process what, const std::string& why = {});
+  void NotifyProcessEvent(int node, SimObserver::Process what, const std::string& why = {},
+                          SimObserver::Cause cause = SimObserver::Cause::kOther);
+  SimObserver::Cause CauseOfFailure(int node, const absl::Status& why);
 
   SimScheduler& scheduler_;
   SafetyChecker& safety_checker_;

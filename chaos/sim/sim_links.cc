@@ -55,6 +55,7 @@ Task SimLinks::TrackDelivery(int from, int to, Task deliver) {
   message.number = ++messages_;
   message.from = from;
   message.to = to;
+  message.sender_is_down = !is_up_(from);
   observer_->OnSent(message);
   return [this, number = message.number, to, deliver = std::move(deliver)]() mutable {
     if (is_up_(to)) {

@@ -40,6 +40,7 @@ class SimObserver {
     uint64_t answers = 0;  // in a reply, the `number` field of the request that it answers; 0 in a request
     // An error reply means that the node is down or has rejected the request.
     std::variant<Request, absl::StatusOr<Reply>> content;
+    bool sender_is_down = false;  // the network sends the error reply in the name of a node that is down
   };
   enum class Lost {
     kCut,
@@ -54,7 +55,9 @@ class SimObserver {
 
   // ---- Nodes
   enum class Process { kStarted, kKilled, kPowerLost, kPaused, kResumed, kStartFailed, kAborted, kLostDirectory };
-  virtual void OnProcess(int /*node*/, Process, const std::string& /*why*/) {}
+  // Why a process has ended, or has not started.
+  enum class Cause { kOther, kShutdown, kDiskFull, kDiskError, kCorruptData };
+  virtual void OnProcess(int /*node*/, Process, Cause, const std::string& /*why*/) {}
   virtual void OnRecovered(int /*node*/, const Wal::OpenResult&) {}
   virtual void OnInput(int /*node*/, Time /*node_time*/, const Input&, const RaftCore&) {}
   virtual void OnInputsHandled(int /*node*/, const RaftCore&) {}
@@ -77,8 +80,9 @@ class SimObserver {
   // `node` is the node to which the client sent its last attempt.
   virtual void OnAnswer(int /*node*/, const sim::Operation&) {}
   // Reports an event of an injected fault, described by the text `what`. When a fault begins, `number` is its nonzero
-  // id. For other events, such as the end of a fault, `number` is 0.
+  // id. For other events, such as the details of a fault, `number` is 0.
   virtual void OnFault(uint64_t /*number*/, const std::string& /*what*/) {}
+  virtual void OnFaultEnded(const std::string& /*what*/) {}
 };
 
 }  // namespace raftly

@@ -10,28 +10,28 @@
 namespace raftly {
 namespace {
 
-bool IsRead(const TraceEvent& call) { return call.Text("do") == "get"; }
-std::string ClientOf(const TraceEvent& call) { return absl::StrCat("Client ", call.Number("client")); }
+bool IsRead(const TraceEvent& call) { return call.Get(field::kDo) == "get"; }
+std::string ClientOf(const TraceEvent& call) { return absl::StrCat("Client ", call.Get(field::kClient)); }
 
 // A random client follows redirects within one call, so it talks to the cluster as a whole.
-std::string ResponderOf(const TraceEvent& call) { return IsRandomCall(call) ? "The cluster" : call.Text("node"); }
+std::string ResponderOf(const TraceEvent& call) { return IsRandomCall(call) ? "The cluster" : call.Get(field::kNode); }
 std::string ResponderOf(const TraceEvent& call, const TraceEvent& answer) {
-  return answer.fields.contains("by") ? answer.Text("by") : ResponderOf(call);
+  return answer.Has(field::kBy) ? answer.Get(field::kBy) : ResponderOf(call);
 }
 
 std::string ConditionOf(const TraceEvent& call) {
-  if (!call.fields.contains("if_version")) return "";
-  const uint64_t version = call.Number("if_version");
-  return absl::StrCat(" (only if ", call.Text("key"),
+  if (!call.Has(field::kIfVersion)) return "";
+  const uint64_t version = call.Get(field::kIfVersion);
+  return absl::StrCat(" (only if ", call.Get(field::kKey),
                       version == 0 ? " does not exist" : absl::StrCat(" still has version ", version), ")");
 }
 
 std::string CallSentence(const TraceEvent& call) {
-  const std::string node = IsRandomCall(call) ? "the cluster" : call.Text("node");
+  const std::string node = IsRandomCall(call) ? "the cluster" : call.Get(field::kNode);
   if (node.empty()) return absl::StrCat(ClientOf(call), " finds no leader for ", RequestOf(call), ".");
-  if (IsRead(call)) return absl::StrCat(ClientOf(call), " asks ", node, " for ", call.Text("key"), ".");
+  if (IsRead(call)) return absl::StrCat(ClientOf(call), " asks ", node, " for ", call.Get(field::kKey), ".");
   return absl::StrCat(ClientOf(call), " sends ", RequestOf(call), ConditionOf(call),
-                      call.Number("attempt") > 1 ? " again, to " : " to ", node, ".");
+                      call.Get(field::kAttempt) > 1 ? " again, to " : " to ", node, ".");
 }
 
 // Explains why it was too early to confirm the write `entry` to its client, for example "no disk has stored this
@@ -57,8 +57,8 @@ std::string DoubtAbout(const Narration& narration, const NodeView& node, const V
 class ClientNarrator {
  public:
   void operator()(Narration& narration, const TraceEvent& event) {
-    if (event.type == "call") OnCall(narration, event);
-    if (event.type == "answer") OnAnswer(narration, event);
+    if (event.type == EventType::kCall) OnCall(narration, event);
+    if (event.type == EventType::kAnswer) OnAnswer(narration, event);
   }
 
  private:
@@ -75,19 +75,19 @@ class ClientNarrator {
   };
 
   static std::string KeyOf(const char* prefix, const TraceEvent& call) {
-    const uint64_t attempt = call.Number("attempt");
-    return absl::StrCat(prefix, call.Number("op"), attempt > 1 ? absl::StrCat(".", attempt) : "");
+    const int attempt = call.Get(field::kAttempt);
+    return absl::StrCat(prefix, call.Get(field::kOp), attempt > 1 ? absl::StrCat(".", attempt) : "");
   }
 
   void OnCall(Narration& narration, const TraceEvent& call) {
-    calls_[call.Number("op")] = {&call, narration.steps.size()};
+    calls_[call.Get(field::kOp)] = {&call, narration.steps.size()};
     DraftStep& step = narration.Begin("client", call);
     step.key = KeyOf("op:", call);
     step.variant = kOpenCall;
     step.tally = {"a request is sent", "$ requests are sent"};
-    step.pinned = call.Number("op") == narration.focus.op() && call.Number("attempt") == 1;
+    step.pinned = call.Get(field::kOp) == narration.focus.op() && call.Get(field::kAttempt) == 1;
     step.text.Add(CallSentence(call));
-    const NodeId node = call.Text("node");
+    const NodeId node = call.Get(field::kNode);
     const bool needs_majority = step.pinned && !IsRandomCall(call) && !node.empty() &&
                                 narration.view.node(node).leads() && !narration.view.node(node).paused &&
                                 narration.view.node(node).voters.size() > 1 &&
@@ -95,13 +95,13 @@ class ClientNarrator {
     step.text.Add(absl::StrCat(ResponderOf(call), needs_majority ? " does not answer yet: it waits for a majority."
                                                                  : " does not answer yet."));
     if (IsRead(call)) return;
-    Expected& expected = expected_[call.Text("key")];
+    Expected& expected = expected_[call.Get(field::kKey)];
     expected.changed = call.position;
-    if (call.Number("attempt") == 1) ++expected.open_writes;
+    if (call.Get(field::kAttempt) == 1) ++expected.open_writes;
   }
 
   void OnAnswer(Narration& narration, const TraceEvent& answer) {
-    const auto open = calls_.extract(answer.Number("op"));
+    const auto open = calls_.extract(answer.Get(field::kOp));
     if (open.empty()) return;
     const TraceEvent& call = *open.mapped().call;
     const bool at_once = open.mapped().step + 1 == narration.steps.size();
@@ -113,11 +113,11 @@ class ClientNarrator {
     } else {
       step.key = KeyOf("answer:", call);
     }
-    const std::string outcome = answer.Text("outcome");
+    const std::string outcome = answer.Get(field::kOutcome);
     step.variant = absl::StrCat(IsRead(call) ? "read " : "write ", outcome);
     // If other steps lie between call and answer, the sentence must say which request it is about.
     const std::string about =
-        at_once ? "" : absl::StrCat(" to ", RequestOf(call), " of client ", call.Number("client"));
+        at_once ? "" : absl::StrCat(" to ", RequestOf(call), " of client ", call.Get(field::kClient));
     if (outcome != "ok") {
       TellFailure(step, call, answer, about);
     } else if (IsRead(call)) {
@@ -129,23 +129,23 @@ class ClientNarrator {
 
   static void TellFailure(DraftStep& step, const TraceEvent& call, const TraceEvent& answer, const std::string& about) {
     const std::string node = ResponderOf(call);
-    if (answer.Text("outcome") == "unknown") {
+    if (answer.Get(field::kOutcome) == "unknown") {
       step.tally = {"a request gets no answer", "$ requests get no answer"};
       step.text.Add(about.empty()
                         ? absl::StrCat(node, " does not ", IsRead(call) ? "answer." : "confirm it.")
                         : absl::StrCat(node, " has not ", IsRead(call) ? "answered " : "confirmed ", RequestOf(call),
-                                       ", and client ", call.Number("client"), " stops waiting."));
+                                       ", and client ", call.Get(field::kClient), " stops waiting."));
       return;
     }
     step.tally = {"a request is refused", "$ requests are refused"};
-    const std::string why = answer.Text("why");
-    if (answer.Text("outcome") == "rejected" && call.fields.contains("if_version") && why.empty()) {
+    const std::string why = answer.Get(field::kWhy);
+    if (answer.Get(field::kOutcome) == "rejected" && call.Has(field::kIfVersion) && why.empty()) {
       return step.text.Add(absl::StrCat(ResponderOf(call, answer), " rejects ", about.empty() ? "it" : RequestOf(call),
                                         ", because its condition does not hold."));
     }
     // A summary may merge refused requests only if their reasons are equal, apart from numbers.
     std::remove_copy_if(why.begin(), why.end(), std::back_inserter(step.variant), absl::ascii_isdigit);
-    if (why == "the node is down") return step.text.Add(absl::StrCat(node, " is down, so the request fails."));
+    if (answer.Get(field::kDown)) return step.text.Add(absl::StrCat(node, " is down, so the request fails."));
     step.text.Add(node.empty() ? "The request is refused."
                                : absl::StrCat(node, " refuses ", about.empty() ? "it" : RequestOf(call),
                                               why.empty() ? "" : ": ", why, "."));
@@ -157,31 +157,31 @@ class ClientNarrator {
     const auto words = [](const std::optional<std::string>& value) {
       return value ? absl::StrCat("\"", Shortened(*value), "\"") : "\"not found\"";
     };
-    std::optional<std::string> value;
-    if (!answer.fields["value"].is_null()) value = answer.Text("value");
+    const std::optional<std::string> value = answer.Find(field::kValue);
     const std::string sentence = absl::StrCat(ResponderOf(call, answer), " answers ", words(value), about);
     // The expected value is certain only if no write overlaps the read. It is never certain in a run with random
     // clients, because their transactions are not tracked here.
-    const Expected& expected = expected_[call.Text("key")];
+    const Expected& expected = expected_[call.Get(field::kKey)];
     const bool certain = expected.open_writes == 0 && expected.changed < call.position && !narration.experiment.swarm;
     if (!certain || value == expected.value) return step.text.Add(sentence + ".");
     const std::string although = absl::StrCat(", although the confirmed value is ", words(expected.value), ".");
     step.text.Add(sentence + although);
-    step.damage = absl::StrCat(ClientOf(call), " reads ", words(value), " for ", call.Text("key"), although);
+    step.damage = absl::StrCat(ClientOf(call), " reads ", words(value), " for ", call.Get(field::kKey), although);
   }
 
   void TellConfirmation(Narration& narration, DraftStep& step, const TraceEvent& call, const TraceEvent& answer,
                         const std::string& about) {
     step.tally = {"a write is confirmed", "$ writes are confirmed"};
-    step.pinned = step.pinned || call.Number("op") == narration.focus.op();
+    step.pinned = step.pinned || call.Get(field::kOp) == narration.focus.op();
     Expect(call, answer);
-    const NodeView& node = narration.view.node(call.Text("node"));
-    const ViewEntry entry{answer.Number("index"), answer.Number("term"), call.Text("text")};
+    const NodeView& node = narration.view.node(call.Get(field::kNode));
+    const ViewEntry entry{answer.Get(field::kIndex), answer.Get(field::kTerm), call.Get(field::kText)};
     const std::string doubt = entry.index == 0 ? "" : DoubtAbout(narration, node, entry);
     const size_t copies = narration.view.Holders(entry).size();
     if (copies > 0) narration.committed[entry] = true;
     if (IsRandomCall(call)) ConfirmLatest(narration, entry.command);
-    const std::string result = call.Text("do") == "command" ? "\"" + Shortened(answer.Text("text")) + "\"" : "OK";
+    const std::string result =
+        call.Get(field::kDo) == "command" ? "\"" + Shortened(answer.Get(field::kText)) + "\"" : "OK";
     const std::string sentence = absl::StrCat(ResponderOf(call, answer), " answers ", result, about);
     if (doubt.empty()) {
       const bool explain = step.pinned && node.voters.size() > 1 && 2 * copies > node.voters.size();
@@ -200,20 +200,20 @@ class ClientNarrator {
 
   // Applies a confirmed write to the expected value of its key.
   void Expect(const TraceEvent& call, const TraceEvent& answer) {
-    Expected& expected = expected_[call.Text("key")];
-    const std::string verb = call.Text("do");
+    Expected& expected = expected_[call.Get(field::kKey)];
+    const std::string verb = call.Get(field::kDo);
     expected.only_additions = expected.only_additions && verb == "add";
     // If this write overlapped another, their order and so the key's value are unknown. To record that, leave the write
     // in `open_writes`. Additions are an exception, because their order does not matter.
     if (expected.changed == call.position || expected.only_additions) --expected.open_writes;
     expected.changed = answer.position;
-    if (verb == "put") expected.value = call.Text("value");
-    if (verb == "append") expected.value = expected.value.value_or("") + call.Text("value");
+    if (verb == "put") expected.value = call.Get(field::kValue);
+    if (verb == "append") expected.value = expected.value.value_or("") + call.Get(field::kValue);
     if (verb == "delete") expected.value.reset();
     int64_t sum = 0;
     int64_t operand = 0;
     if (verb == "add" && absl::SimpleAtoi(expected.value.value_or("0"), &sum) &&
-        absl::SimpleAtoi(call.Text("value"), &operand) && !__builtin_add_overflow(sum, operand, &sum)) {
+        absl::SimpleAtoi(call.Get(field::kValue), &operand) && !__builtin_add_overflow(sum, operand, &sum)) {
       expected.value = absl::StrCat(sum);
     }
   }
@@ -225,11 +225,11 @@ class ClientNarrator {
 }  // namespace
 
 std::string RequestOf(const TraceEvent& call) {
-  if (IsRead(call)) return absl::StrCat("the read of ", call.Text("key"));
-  if (call.Text("do") == "command") return absl::StrCat("the command \"", Shortened(call.Text("text")), "\"");
-  if (call.Text("do") == "txn") return "a transaction";
-  return call.Text("do") == "delete" ? absl::StrCat("the deletion of ", call.Text("key"))
-                                     : absl::StrCat("the write ", EntryLabel(call.Text("text")));
+  if (IsRead(call)) return absl::StrCat("the read of ", call.Get(field::kKey));
+  if (call.Get(field::kDo) == "command") return absl::StrCat("the command \"", Shortened(call.Get(field::kText)), "\"");
+  if (call.Get(field::kDo) == "txn") return "a transaction";
+  return call.Get(field::kDo) == "delete" ? absl::StrCat("the deletion of ", call.Get(field::kKey))
+                                          : absl::StrCat("the write ", WriteLabel(call.Get(field::kText)));
 }
 
 Narrator NewClientNarrator() { return ClientNarrator(); }

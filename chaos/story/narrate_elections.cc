@@ -1,7 +1,7 @@
 // Tells who is elected, who tries without success, and why leaders step down.
 #include <algorithm>
+#include <optional>
 
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "chaos/story/narration.h"
 #include "raftly/advanced/core_event.h"
@@ -12,9 +12,9 @@ namespace {
 // Campaigns that start within this time count as simultaneous.
 constexpr Duration kSameMoment = std::chrono::milliseconds(5);
 
-bool IsPreVote(const TraceEvent& campaign) { return campaign.Text("role") == ToString(Role::kPreCandidate); }
+bool IsPreVote(const TraceEvent& campaign) { return campaign.Get(field::kRole) == ToString(Role::kPreCandidate); }
 
-std::string PlainRejection(const std::string& why) {
+std::string PlainRejection(VoteRejection why) {
   constexpr std::pair<VoteRejection, const char*> kWords[] = {
       {VoteRejection::kNonMember, "the candidate is not a member"},
       {VoteRejection::kLeaderAlive, "the leader is still there"},
@@ -24,12 +24,12 @@ std::string PlainRejection(const std::string& why) {
       {VoteRejection::kVotedForOther, "each node has only one vote per term"},
   };
   for (const auto& [rejection, words] : kWords) {
-    if (why == ToString(rejection)) return words;
+    if (why == rejection) return words;
   }
-  return why;
+  return std::string(ToString(why));
 }
 
-std::string PlainReason(const std::string& why) {
+std::string PlainReason(RoleReason why) {
   constexpr std::pair<RoleReason, const char*> kWords[] = {
       {RoleReason::kLostQuorum, "it no longer hears from a majority"},
       {RoleReason::kReplicationStalled, "its entries no longer reach a majority"},
@@ -44,37 +44,36 @@ std::string PlainReason(const std::string& why) {
       {RoleReason::kLeadershipTransfer, "it was asked to"},
   };
   for (const auto& [reason, words] : kWords) {
-    if (why == ToString(reason)) return words;
+    if (why == reason) return words;
   }
-  return why;
+  return std::string(ToString(why));
 }
 
 struct CampaignResult {
   bool failed = true;
-  std::vector<std::pair<NodeId, std::string>> rejections;  // who rejected the candidate, and why
+  std::vector<std::pair<NodeId, VoteRejection>> rejections;  // who rejected the candidate, and why
 };
 
 // Looks ahead to the end of a campaign. A campaign does not count as failed if its candidate soon follows a leader,
 // because that happens in many ordinary elections.
 CampaignResult ResultOf(const Narration& narration, const TraceEvent& campaign) {
-  const NodeId candidate = campaign.Text("node");
+  const NodeId candidate = campaign.Get(field::kNode);
   CampaignResult result;
   for (const TraceEvent& event : narration.After(campaign)) {
-    if (event.type == "closing") break;
-    if (event.type == "no_vote" && event.Text("for") == candidate) {
-      result.rejections.emplace_back(event.Text("node"), event.Text("why"));
-    } else if (event.type == "sent" && event.Text("to") == candidate &&
-               absl::StrContains(event.Text("why"), "has a new data directory")) {
-      result.rejections.emplace_back(event.Text("from"), ToString(VoteRejection::kNoVotingRight));
+    if (event.type == EventType::kClosing) break;
+    if (event.type == EventType::kNoVote && event.Get(field::kFor) == candidate) {
+      result.rejections.emplace_back(event.Get(field::kNode), event.Get(field::kRejection));
+    } else if (event.type == EventType::kSent && event.Get(field::kTo) == candidate && event.Has(field::kRejection)) {
+      result.rejections.emplace_back(event.Get(field::kFrom), event.Get(field::kRejection));
     }
-    if (event.Text("node") != candidate) continue;
-    if (event.type == "role" && event.Text("role") == ToString(Role::kLeader))
+    if (event.Get(field::kNode) != candidate) continue;
+    if (event.type == EventType::kRole && event.Get(field::kRole) == ToString(Role::kLeader))
       return {.failed = false, .rejections = {}};
-    if (event.type == "campaign") {
+    if (event.type == EventType::kCampaign) {
       result.failed = IsPreVote(event) || !IsPreVote(campaign);
       break;
     }
-    if (event.type == "process" || (event.type == "leader" && !event.Text("leader").empty())) {
+    if (event.type == EventType::kProcess || (event.type == EventType::kLeader && !event.Get(field::kLeader).empty())) {
       result.failed = event.time - campaign.time > 2 * narration.experiment.timings.election_timeout;
       break;
     }
@@ -85,25 +84,24 @@ CampaignResult ResultOf(const Narration& narration, const TraceEvent& campaign) 
 class ElectionNarrator {
  public:
   void operator()(Narration& narration, const TraceEvent& event) {
-    if (event.type == "campaign") {
+    if (event.type == EventType::kCampaign) {
       OnCampaign(narration, event);
-    } else if (event.type == "vote") {
+    } else if (event.type == EventType::kVote) {
       OnVote(narration, event);
-    } else if (event.type == "role" && narration.view.node(event.Text("node")).leads()) {
+    } else if (event.type == EventType::kRole && narration.view.node(event.Get(field::kNode)).leads()) {
       OnElected(narration, event);
-    } else if (event.type == "role" && narration.change.was_leader) {
+    } else if (event.type == EventType::kRole && narration.change.was_leader) {
       OnStepDown(narration, event);
-    } else if (event.type == "transfer") {
-      const bool was_asked =
-          narration.experiment.swarm && event.Text("why") == ToString(RoleReason::kLeadershipTransfer);
+    } else if (event.type == EventType::kTransfer) {
+      const bool was_asked = narration.experiment.swarm && event.Get(field::kReason) == RoleReason::kLeadershipTransfer;
       const bool follows_request =
           was_asked && !narration.steps.empty() && narration.steps.back().key.starts_with("random:");
       DraftStep& step = follows_request ? narration.steps.back() : narration.Begin("step_down", event);
       if (follows_request) step.Include(event);
       step.variant = "transfer";
       step.tally = {"leadership is transferred", "leadership is transferred $ times"};
-      step.text.Add(absl::StrCat(event.Text("node"), " asks ", event.Text("to"), " to take over as leader",
-                                 follows_request ? "" : ", because " + PlainReason(event.Text("why")), "."));
+      step.text.Add(absl::StrCat(event.Get(field::kNode), " asks ", event.Get(field::kTo), " to take over as leader",
+                                 follows_request ? "" : ", because " + PlainReason(event.Get(field::kReason)), "."));
     }
   }
 
@@ -114,19 +112,19 @@ class ElectionNarrator {
     size_t actions = 0;  // Narration::actions at the first failure
     std::map<NodeId, int> campaigns;
     std::set<NodeId> simultaneous;
-    std::string why;  // the reason of the first rejection
+    std::optional<VoteRejection> why;  // the reason of the first rejection
     std::set<NodeId> rejecting;
   };
 
   void OnCampaign(Narration& narration, const TraceEvent& campaign) {
     const bool pre_vote = IsPreVote(campaign);
-    if (!pre_vote) first_candidates_.try_emplace(campaign.Number("term"), campaign.Text("node"));
+    if (!pre_vote) first_candidates_.try_emplace(campaign.Get(field::kTerm), campaign.Get(field::kNode));
     const CampaignResult result = ResultOf(narration, campaign);
     // Skip successful campaigns. Also skip a failed pre-vote that no node rejected, because it changes nothing.
     if (!result.failed || (pre_vote && result.rejections.empty())) return;
     const auto known = failures_.find(pre_vote);
-    const bool still_unheard = known != failures_.end() && known->second.why.empty() && result.rejections.empty() &&
-                               known->second.campaigns.contains(campaign.Text("node"));
+    const bool still_unheard = known != failures_.end() && !known->second.why && result.rejections.empty() &&
+                               known->second.campaigns.contains(campaign.Get(field::kNode));
     if (known == failures_.end() || (known->second.actions != narration.actions && !still_unheard)) {
       failures_[pre_vote] = {};
       failures_[pre_vote].step = narration.steps.size();
@@ -135,10 +133,10 @@ class ElectionNarrator {
     }
     Failures& failures = failures_[pre_vote];
     DraftStep& step = narration.steps[failures.step];
-    ++failures.campaigns[campaign.Text("node")];
-    if (!pre_vote && campaign.time - step.time < kSameMoment) failures.simultaneous.insert(campaign.Text("node"));
+    ++failures.campaigns[campaign.Get(field::kNode)];
+    if (!pre_vote && campaign.time - step.time < kSameMoment) failures.simultaneous.insert(campaign.Get(field::kNode));
     for (const auto& [node, why] : result.rejections) {
-      if (failures.why.empty()) failures.why = why;
+      if (!failures.why) failures.why = why;
       if (failures.why == why) failures.rejecting.insert(node);
     }
     step.text = Describe(failures, pre_vote);
@@ -168,8 +166,9 @@ class ElectionNarrator {
       }
     }
     // If several candidates compete, the reader need not be told that a node voted for another one.
-    if (failures.campaigns.size() > 1 && failures.why == ToString(VoteRejection::kVotedForOther)) return text;
-    const std::string why = PlainRejection(failures.why);
+    if (failures.campaigns.size() > 1 && failures.why == VoteRejection::kVotedForOther) return text;
+    if (!failures.why) return text;
+    const std::string why = PlainRejection(*failures.why);
     for (const NodeId& node : failures.rejecting) {
       text.Add(node, absl::StrCat("$ says no: ", why, "."), absl::StrCat("$ say no: ", why, "."));
     }
@@ -177,9 +176,9 @@ class ElectionNarrator {
   }
 
   void OnVote(Narration& narration, const TraceEvent& vote) {
-    const NodeId voter = vote.Text("node");
-    const NodeId candidate = vote.Text("for");
-    const uint64_t term = vote.Number("term");
+    const NodeId voter = vote.Get(field::kNode);
+    const NodeId candidate = vote.Get(field::kFor);
+    const uint64_t term = vote.Get(field::kTerm);
     voters_[{term, candidate}].insert(voter);
     const NodeId& first = first_votes_.try_emplace({term, voter}, candidate).first->second;
     if (first == candidate) return;
@@ -190,7 +189,7 @@ class ElectionNarrator {
   }
 
   void OnElected(Narration& narration, const TraceEvent& event) {
-    const NodeView& winner = narration.view.node(event.Text("node"));
+    const NodeView& winner = narration.view.node(event.Get(field::kNode));
     std::erase_if(failures_, [&](const auto& failures) { return failures.second.campaigns.contains(winner.id); });
     DraftStep& step = narration.Begin("election", event);
     step.tally = {"a leader is elected", "$ leaders are elected"};
@@ -223,22 +222,22 @@ class ElectionNarrator {
   }
 
   void OnStepDown(Narration& narration, const TraceEvent& event) {
-    const std::string why = event.Text("why");
+    const std::optional<RoleReason> why = event.Find(field::kReason);
     // The story has already said that the leader transfers leadership.
-    if (why == ToString(RoleReason::kLeadershipTransfer)) return;
-    const uint64_t term = event.Number("term");
-    std::string reason = PlainReason(why);
-    if (why == ToString(RoleReason::kHigherTerm)) {
+    if (why == RoleReason::kLeadershipTransfer) return;
+    const uint64_t term = event.Get(field::kTerm);
+    std::string reason = why ? PlainReason(*why) : "";
+    if (why == RoleReason::kHigherTerm) {
       reason = leaders_.contains(term) ? absl::StrCat("it learns that ", leaders_[term], " was elected in term ", term)
                : first_candidates_.contains(term)
                    ? absl::StrCat(first_candidates_[term], " has started an election for term ", term)
                    : absl::StrCat("it learns of term ", term);
     }
     DraftStep& step = narration.Begin("step_down", event);
-    step.variant = why;
+    step.variant = event.Get(field::kWhy);
     step.tally = {"a leader steps down", "$ leaders step down"};
-    step.text.Add(
-        absl::StrCat(event.Text("node"), " steps down as leader", reason.empty() ? "" : ", because ", reason, "."));
+    step.text.Add(absl::StrCat(event.Get(field::kNode), " steps down as leader", reason.empty() ? "" : ", because ",
+                               reason, "."));
   }
 
   std::map<bool, Failures> failures_;                               // key: true for pre-votes

@@ -1,13 +1,13 @@
 // Narrates the faults and repairs of an experiment, events of processes and disks, and membership changes.
 #include <algorithm>
 
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "chaos/story/narration.h"
 
 namespace raftly {
 namespace {
 
+using Cause = SimObserver::Cause;
 using Type = Action::Type;
 
 const char* KindOfAction(const Action& action) {
@@ -38,15 +38,17 @@ const char* KindOfAction(const Action& action) {
 
 std::string MembershipRequest(const TraceEvent& event) {
   std::vector<std::string> parts;
-  const auto add = [&](const char* field, const char* before, const char* after) {
-    if (event.fields.contains(field)) parts.push_back(absl::StrCat(before, JoinWithAnd(event.Names(field)), after));
+  const auto add = [&](TraceField<std::set<NodeId>> key, const char* before, const char* after) {
+    const std::set<NodeId> nodes = event.Get(key);
+    if (!nodes.empty())
+      parts.push_back(absl::StrCat(before, JoinWithAnd(std::vector(nodes.begin(), nodes.end())), after));
   };
-  add("learn", "to add ", " without a vote");
-  add("vote", "to give ", " a vote");
-  add("leave", "to remove ", "");
-  if (event.fields.contains("promote")) parts.emplace_back("to promote learners that have caught up");
-  if (event.fields.contains("replace")) parts.push_back(absl::StrCat("to admit ", event.Text("replace"), " again"));
-  return absl::StrCat("An operator asks ", event.Names("nodes").front(), " ", JoinWithAnd(parts), ".");
+  add(field::kLearn, "to add ", " without a vote");
+  add(field::kVote, "to give ", " a vote");
+  add(field::kLeave, "to remove ", "");
+  if (event.Has(field::kPromote)) parts.emplace_back("to promote learners that have caught up");
+  if (event.Has(field::kReplace)) parts.push_back(absl::StrCat("to admit ", event.Get(field::kReplace), " again"));
+  return absl::StrCat("An operator asks ", event.Get(field::kNodes).front(), " ", JoinWithAnd(parts), ".");
 }
 
 void DescribeNetworkAction(Paragraph& text, const Action& action, std::vector<NodeId> nodes) {
@@ -116,51 +118,53 @@ void DescribeNodeAction(Paragraph& text, const Action& action, const NodeId& nod
 }
 
 void NarrateAction(Narration& narration, const TraceEvent& event) {
-  const Action& action = narration.experiment.actions[event.Get<size_t>("action")];
+  const Action& action = narration.experiment.actions[event.Get(field::kAction)];
   // Experiments set election timeouts only to choose the next candidate. The election itself will be a step.
   if (IsClientOperation(action.what) || action.what == Type::kSetTimeout) return;
-  if (action.what == Type::kTimeOut && !event.fields.contains("why")) {
-    const NodeView& node = narration.view.node(event.Names("nodes").front());
+  if (action.what == Type::kTimeOut && !event.Has(field::kWhy)) {
+    const NodeView& node = narration.view.node(event.Get(field::kNodes).front());
     if (!node.up || node.leads()) return;
   }
   if (narration.steps.empty() || !narration.steps.back().action || narration.steps.back().time != event.time) {
-    narration.BeginAction(KindOfAction(action), absl::StrCat("action:", event.Number("action")), event);
+    narration.BeginAction(KindOfAction(action), absl::StrCat("action:", event.Get(field::kAction)), event);
   } else {
     narration.steps.back().Include(event);
   }
   DraftStep& step = narration.steps.back();
-  if (event.fields.contains("why")) {
-    return step.text.Add(absl::StrCat("The action \"", event.Text("do"), "\" is skipped, because there is no leader."));
+  if (event.Has(field::kWhy)) {
+    return step.text.Add(
+        absl::StrCat("The action \"", event.Get(field::kDo), "\" is skipped, because there is no leader."));
   }
   // Simultaneous actions share one step of the story. That step is a repair only if all its actions are repairs.
   if (step.kind == "repair") step.kind = KindOfAction(action);
-  const std::vector<NodeId> nodes = event.Names("nodes");
+  const std::vector<NodeId> nodes = event.Get(field::kNodes);
   if (action.what == Type::kMember) return step.text.Add(MembershipRequest(event));
   DescribeNetworkAction(step.text, action, nodes);
   if (!nodes.empty()) DescribeNodeAction(step.text, action, nodes.front());
 }
 
-std::string PlainAbortReason(const std::string& why) {
-  if (absl::StrContains(why, "space")) return "the disk is full";
-  if (absl::StrContains(why, ": sync: ") || absl::StrContains(why, "Input/output error"))
-    return "the disk has reported an error";
-  return absl::StrContains(why, "corrupt") ? "the data is corrupt, and no other node can replace it" : why;
+std::string PlainAbortReason(Cause cause, const std::string& why) {
+  if (cause == Cause::kDiskFull) return "the disk is full";
+  if (cause == Cause::kDiskError) return "the disk has reported an error";
+  return cause == Cause::kCorruptData ? "the data is corrupt, and no other node can replace it" : why;
 }
 
 void NarrateProcess(Narration& narration, const TraceEvent& event) {
-  const std::string what = event.Text("what");
-  const std::string why = event.Text("why");
+  const std::string what = event.Get(field::kWhat);
+  const std::string why = event.Get(field::kWhy);
+  const Cause cause = event.Get(field::kCause);
   const auto tell = [&](const char* kind, const char* singular, const char* plural, const std::string& rest) {
-    narration.Continue(kind, event).text.Add(event.Text("node"), singular + rest, plural + rest);
+    narration.Continue(kind, event).text.Add(event.Get(field::kNode), singular + rest, plural + rest);
   };
   if (what == "killed" && narration.change.was_up) {
-    why == "shutdown" ? tell("crash", "$ is", "$ are", " shut down.") : tell("crash", "$ crashes", "$ crash", ".");
+    cause == Cause::kShutdown ? tell("crash", "$ is", "$ are", " shut down.")
+                              : tell("crash", "$ crashes", "$ crash", ".");
   }
   if (what == "power_lost" && narration.change.was_up) {
     tell("crash", "$ loses power", "$ lose power", why.empty() ? "." : absl::StrCat(" ", why, "."));
   }
-  if (what == "aborted") tell("crash", "$ stops", "$ stop", absl::StrCat(": ", PlainAbortReason(why), "."));
-  if (what == "refused_to_start" && absl::StrContains(why, "corrupt")) {
+  if (what == "aborted") tell("crash", "$ stops", "$ stop", absl::StrCat(": ", PlainAbortReason(cause, why), "."));
+  if (what == "refused_to_start" && cause == Cause::kCorruptData) {
     tell("restart", "$ cannot read its log, and has", "$ cannot read their logs, and have", " to begin without data.");
   } else if (what == "refused_to_start") {
     tell("restart", "$ cannot", "$ cannot", absl::StrCat(" start: ", why, "."));
@@ -171,23 +175,24 @@ void NarrateProcess(Narration& narration, const TraceEvent& event) {
 }
 
 void NarrateRepair(Narration& narration, const TraceEvent& event) {
-  const std::string what = event.Text("what");
+  const std::string what = event.Get(field::kWhat);
   if (what == "waits") return;
   DraftStep& step = narration.Continue("repair", event);
-  const NodeId node = event.Text("node");
+  const NodeId node = event.Get(field::kNode);
   if (what == "done") {
     step.text.Add(node, "$ fetches an intact copy from another node.", "$ fetch intact copies from other nodes.");
   } else {
-    const std::string rest = absl::StrCat(" corrupt data ", event.Text("place") == "disk" ? "on disk." : "in memory.");
+    const std::string rest =
+        absl::StrCat(" corrupt data ", event.Get(field::kPlace) == "disk" ? "on disk." : "in memory.");
     step.text.Add(node, "$ detects" + rest, "$ detect" + rest);
   }
 }
 
 void NarrateMembers(Narration& narration, const TraceEvent& event) {
-  const NodeView& node = narration.view.node(event.Text("node"));
-  if (event.type == "change" && event.Text("outcome") == "refused") {
-    narration.Continue("members", event).text.Add(absl::StrCat(node.id, " refuses: ", event.Text("why"), "."));
-  } else if (event.type == "members" && node.leads() && node.voters != narration.change.old_voters) {
+  const NodeView& node = narration.view.node(event.Get(field::kNode));
+  if (event.type == EventType::kChange && event.Get(field::kOutcome) == "refused") {
+    narration.Continue("members", event).text.Add(absl::StrCat(node.id, " refuses: ", event.Get(field::kWhy), "."));
+  } else if (event.type == EventType::kMembers && node.leads() && node.voters != narration.change.old_voters) {
     narration.Continue("members", event)
         .text.Add(absl::StrCat("For ", node.id, ", the voters are now ", JoinWithAnd(node.voters), "."));
   }
@@ -196,16 +201,16 @@ void NarrateMembers(Narration& narration, const TraceEvent& event) {
 // The event with the fault's number only begins a step. The following events say what the fault does. A fault that does
 // nothing leaves its step empty, and the story omits empty steps.
 void NarrateRandomFault(Narration& narration, const TraceEvent& event) {
-  const std::string what = event.Text("what");
-  if (event.fields.contains("number")) {
-    narration.BeginAction("fault", absl::StrCat("random:", event.Number("number")), event);
+  const std::string what = event.Get(field::kWhat);
+  if (event.Has(field::kNumber)) {
+    narration.BeginAction("fault", absl::StrCat("random:", event.Get(field::kNumber)), event);
     return;
   }
   const DraftStep* last = narration.steps.empty() ? nullptr : &narration.steps.back();
   if (last != nullptr && last->time == event.time && (last->action || last->kind == "crash")) {
     narration.steps.back().Include(event);
   } else {
-    narration.BeginAction(what.ends_with(" ends") ? "repair" : "fault", "", event);
+    narration.BeginAction(event.Get(field::kEnds) ? "repair" : "fault", "", event);
   }
   narration.steps.back().text.Add(AsSentence(what));
 }
@@ -213,23 +218,24 @@ void NarrateRandomFault(Narration& narration, const TraceEvent& event) {
 }  // namespace
 
 void NarrateFaults(Narration& narration, const TraceEvent& event) {
-  const bool may_start = event.type == "process" || event.type == "recovered" || event.type == "repair";
+  const bool may_start =
+      event.type == EventType::kProcess || event.type == EventType::kRecovered || event.type == EventType::kRepair;
   // The story does not mention that the initial members start.
   const bool booting = narration.steps.empty() && event.time == Duration();
-  if (may_start && !booting && !narration.change.was_up && narration.view.node(event.Text("node")).up) {
-    narration.Continue("restart", event).text.Add(event.Text("node"), "$ starts.", "$ start.");
+  if (may_start && !booting && !narration.change.was_up && narration.view.node(event.Get(field::kNode)).up) {
+    narration.Continue("restart", event).text.Add(event.Get(field::kNode), "$ starts.", "$ start.");
   }
-  if (event.type == "action") {
+  if (event.type == EventType::kAction) {
     NarrateAction(narration, event);
-  } else if (event.type == "process") {
+  } else if (event.type == EventType::kProcess) {
     NarrateProcess(narration, event);
-  } else if (event.type == "repair") {
+  } else if (event.type == EventType::kRepair) {
     NarrateRepair(narration, event);
-  } else if (event.type == "members" || event.type == "change") {
+  } else if (event.type == EventType::kMembers || event.type == EventType::kChange) {
     NarrateMembers(narration, event);
-  } else if (event.type == "fault") {
+  } else if (event.type == EventType::kFault) {
     NarrateRandomFault(narration, event);
-  } else if (event.type == "closing") {
+  } else if (event.type == EventType::kClosing) {
     const char* text =
         IsForeignRun(narration.events) ? "All faults end." : "The experiment ends, and all faults are healed.";
     narration.BeginAction("closing", "closing", event).text.Add(text);

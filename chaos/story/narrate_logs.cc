@@ -13,8 +13,8 @@ std::string NamesOfWrites(const std::vector<ViewEntry>& entries) {
   constexpr size_t kMaxNamed = 3;
   std::vector<std::string> labels;
   for (const ViewEntry& entry : entries) {
-    if (!IsClientCommand(entry.command)) continue;
-    const std::string label = EntryLabel(entry.command);
+    if (!entry.is_write()) continue;
+    const std::string label = EntryLabel(entry);
     labels.push_back(label.find(' ') == label.npos ? label : absl::StrCat("\"", label, "\""));
   }
   return labels.size() > kMaxNamed ? absl::StrCat(labels.size(), " writes") : JoinWithAnd(labels);
@@ -41,7 +41,7 @@ bool IsConfirmedSoon(const Narration& narration, const TraceEvent& truncation) {
   const std::vector<ViewEntry>& lost = narration.change.lost;
   for (const TraceEvent& event : narration.After(truncation)) {
     if (event.time - truncation.time > narration.experiment.timings.heartbeat) break;
-    const uint64_t index = event.type == "answer" ? event.Number("index") : 0;
+    const uint64_t index = event.type == EventType::kAnswer ? event.Get(field::kIndex) : 0;
     if (index >= lost.front().index && index <= lost.back().index) return true;
   }
   return false;
@@ -51,8 +51,8 @@ void NarrateTruncation(Narration& narration, const TraceEvent& event) {
   const std::vector<ViewEntry>& lost = narration.change.lost;
   const std::string writes = NamesOfWrites(lost);
   if (writes.empty()) return;
-  const NodeId node = event.Text("node");
-  const NodeId leader = event.Text("leader");
+  const NodeId node = event.Get(field::kNode);
+  const NodeId leader = event.Get(field::kLeader);
   DraftStep& step = narration.Continue("truncate", event);
   step.tally = {"a node deletes entries", "nodes delete entries $ times"};
   if (IsForeignRun(narration.events)) {
@@ -63,8 +63,8 @@ void NarrateTruncation(Narration& narration, const TraceEvent& event) {
   step.text.Add(node, absl::StrCat("$ deletes ", writes, ", because its log must match ", why, "."),
                 absl::StrCat("$ delete ", writes, ", because their logs must match ", why, "."));
   // Do not call the deletion harmless if a random run has a later violation, because the deletion may be its cause.
-  const bool fails_later =
-      narration.experiment.swarm && std::ranges::count(narration.After(event), "finding", &TraceEvent::type) > 0;
+  const bool fails_later = narration.experiment.swarm &&
+                           std::ranges::count(narration.After(event), EventType::kFinding, &TraceEvent::type) > 0;
   const auto is_committed = [&](const ViewEntry& entry) { return narration.committed.contains(entry); };
   if (std::none_of(lost.begin(), lost.end(), is_committed) && !IsConfirmedSoon(narration, event) && !fails_later) {
     step.text.Add("That is harmless, because the deleted data was never confirmed.");
@@ -73,10 +73,10 @@ void NarrateTruncation(Narration& narration, const TraceEvent& event) {
 }
 
 void NarrateRecovery(Narration& narration, const TraceEvent& event) {
-  const NodeView& node = narration.view.node(event.Text("node"));
+  const NodeView& node = narration.view.node(event.Get(field::kNode));
   const NodeChange& change = narration.change;
   const bool forgot_vote = !change.old_vote.empty() && node.term <= change.old_term && node.vote != change.old_vote;
-  const bool torn = event.Number("torn_bytes") > 0;
+  const bool torn = event.Get(field::kTornBytes) > 0;
   if (!forgot_vote && !torn && NamesOfWrites(change.lost).empty()) return;
   DraftStep& step = narration.Continue("restart", event);
   if (torn)
@@ -89,8 +89,8 @@ void NarrateRecovery(Narration& narration, const TraceEvent& event) {
       missing.push_back(entry);
       continue;
     }
-    const std::string read = now->command.starts_with('{') ? "garbled data" : EntryLabel(now->command);
-    step.damage = absl::StrCat(node.id, " reads ", read, " from its disk instead of ", EntryLabel(entry.command),
+    const std::string read = now->command.starts_with('{') ? "garbled data" : EntryLabel(*now);
+    step.damage = absl::StrCat(node.id, " reads ", read, " from its disk instead of ", EntryLabel(entry),
                                ", and notices nothing.");
     step.text.Add(step.damage);
   }
@@ -108,11 +108,11 @@ void NarrateRecovery(Narration& narration, const TraceEvent& event) {
 // Adds a step when a leader commits writes from an earlier term. Other commits need no step, because the answer to the
 // client shows them.
 void NarrateCommit(Narration& narration, const TraceEvent& event) {
-  const NodeView& node = narration.view.node(event.Text("node"));
+  const NodeView& node = narration.view.node(event.Get(field::kNode));
   if (!node.leads()) return;
   std::vector<ViewEntry> inherited;
   for (auto entry = node.log.rbegin(); entry != node.log.rend(); ++entry) {
-    if (entry->index > node.commit || !IsClientCommand(entry->command)) continue;
+    if (entry->index > node.commit || !entry->is_write()) continue;
     if (!narration.committed.try_emplace(*entry, false).second) break;
     if (entry->term < node.term) inherited.insert(inherited.begin(), *entry);
   }
@@ -134,14 +134,14 @@ void NarrateCommit(Narration& narration, const TraceEvent& event) {
 // Adds a step when a leader of a later term copies the highlighted write, still uncommitted, to a follower.
 void NarrateCopy(Narration& narration, const TraceEvent& event) {
   const NodeView* leader = narration.view.leader();
-  if (leader == nullptr || leader->id == event.Text("node")) return;
+  if (leader == nullptr || leader->id == event.Get(field::kNode)) return;
   // A node in an older term gets its entries from a deposed leader, or is that deposed leader.
-  if (narration.view.node(event.Text("node")).term < leader->term) return;
+  if (narration.view.node(event.Get(field::kNode)).term < leader->term) return;
   for (const ViewEntry& entry : EntriesOf(event)) {
     if (!narration.focus.Covers(entry) || entry.term == leader->term || narration.committed.contains(entry)) continue;
     DraftStep& step = narration.Continue("copy", event);
     step.pinned = true;
-    step.text.Add(absl::StrCat(leader->id, " copies ", EntryLabel(entry.command), " to ", event.Text("node"), ". Now ",
+    step.text.Add(absl::StrCat(leader->id, " copies ", EntryLabel(entry), " to ", event.Get(field::kNode), ". Now ",
                                narration.view.Holders(entry).size(), " of ", leader->voters.size(), " nodes have it."));
   }
 }
@@ -149,8 +149,10 @@ void NarrateCopy(Narration& narration, const TraceEvent& event) {
 // Whether the node sends this snapshot to a peer, or restarts with it, before it takes another one.
 bool IsUsedLater(const Narration& narration, const TraceEvent& snapshot) {
   for (const TraceEvent& later : narration.After(snapshot)) {
-    if ((later.type != "snapshot" && later.type != "process") || later.Text("node") != snapshot.Text("node")) continue;
-    const std::string what = later.Text("what");
+    if ((later.type != EventType::kSnapshot && later.type != EventType::kProcess) ||
+        later.Get(field::kNode) != snapshot.Get(field::kNode))
+      continue;
+    const std::string what = later.Get(field::kWhat);
     if (what == "taken" || what == "installed") return false;
     if (what == "sends" || what == "started" || what == "refused_to_start") return true;
   }
@@ -164,22 +166,22 @@ void NarrateTakenSnapshot(Narration& narration, const TraceEvent& event) {
     return;
   const bool repairs = !narration.steps.empty() && narration.steps.back().kind == "repair";
   DraftStep& step = narration.Continue(repairs ? "repair" : "snapshot", event);
-  step.text.Add(event.Text("node"), "$ saves its data in a snapshot.", "$ save their data in a snapshot.");
+  step.text.Add(event.Get(field::kNode), "$ saves its data in a snapshot.", "$ save their data in a snapshot.");
 }
 
 void NarrateInstalledSnapshot(Narration& narration, const TraceEvent& event) {
-  const NodeId node = event.Text("node");
+  const NodeId node = event.Get(field::kNode);
   DraftStep& step = narration.Begin("snapshot", event);
   step.tally = {"a snapshot is received", "$ snapshots are received"};
   step.text.Add(absl::StrCat(node, " receives the leader's snapshot."));
   bool keeps_conflict = false;
   int repetitions = 0;
   for (const TraceEvent& later : narration.After(event)) {
-    if (later.type == "closing" || (later.time > event.time && !keeps_conflict)) break;
-    if (later.type == "base" && later.time == event.time && later.Text("node") == node) {
-      keeps_conflict = later.Number("term") != event.Number("term");
+    if (later.type == EventType::kClosing || (later.time > event.time && !keeps_conflict)) break;
+    if (later.type == EventType::kBase && later.time == event.time && later.Get(field::kNode) == node) {
+      keeps_conflict = later.Get(field::kTerm) != event.Get(field::kTerm);
     }
-    if (later.type == "snapshot" && later.Text("to") == node) ++repetitions;
+    if (later.type == EventType::kSnapshot && later.Get(field::kTo) == node) ++repetitions;
   }
   if (!keeps_conflict) return;
   step.damage = absl::StrCat(node, " keeps its own log, although that log conflicts with the snapshot.");
@@ -190,19 +192,19 @@ void NarrateInstalledSnapshot(Narration& narration, const TraceEvent& event) {
 }  // namespace
 
 void NarrateLogs(Narration& narration, const TraceEvent& event) {
-  if (event.type == "cut" || event.type == "base") {
+  if (event.type == EventType::kCut || event.type == EventType::kBase) {
     NarrateTruncation(narration, event);
-  } else if (event.type == "recovered") {
+  } else if (event.type == EventType::kRecovered) {
     NarrateRecovery(narration, event);
-  } else if (event.type == "process" && !narration.change.lost.empty()) {
-    TellConsequence(narration, narration.steps.back(), event.Text("node"));
-  } else if (event.type == "commit") {
+  } else if (event.type == EventType::kProcess && !narration.change.lost.empty()) {
+    TellConsequence(narration, narration.steps.back(), event.Get(field::kNode));
+  } else if (event.type == EventType::kCommit) {
     NarrateCommit(narration, event);
-  } else if (event.type == "log") {
+  } else if (event.type == EventType::kLog) {
     NarrateCopy(narration, event);
-  } else if (event.type == "snapshot" && event.Text("what") == "taken") {
+  } else if (event.type == EventType::kSnapshot && event.Get(field::kWhat) == "taken") {
     NarrateTakenSnapshot(narration, event);
-  } else if (event.type == "snapshot" && event.Text("what") == "installed") {
+  } else if (event.type == EventType::kSnapshot && event.Get(field::kWhat) == "installed") {
     NarrateInstalledSnapshot(narration, event);
   }
 }

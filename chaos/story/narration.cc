@@ -16,7 +16,7 @@ constexpr std::pair<std::string_view, const char*> kPlainViolations[] = {
 };
 
 void NarrateFinding(Narration& narration, const TraceEvent& event) {
-  const std::string report = event.Text("text");
+  const std::string report = event.Get(field::kText);
   const auto* plain = std::find_if(std::begin(kPlainViolations), std::end(kPlainViolations),
                                    [&](const auto& known) { return report.starts_with(known.first); });
   if (plain == std::end(kPlainViolations)) return;
@@ -29,13 +29,13 @@ void NarrateFinding(Narration& narration, const TraceEvent& event) {
 void QuoteFindings(std::vector<DraftStep>& steps, const TraceEvents& events) {
   if (std::any_of(steps.begin(), steps.end(), [](const DraftStep& step) { return !step.damage.empty(); })) return;
   for (const TraceEvent& event : events) {
-    if (event.type != "finding") continue;
+    if (event.type != EventType::kFinding) continue;
     const auto is_earlier = [&](const DraftStep& step) { return step.events.front() < event.position; };
     DraftStep& step = *steps.emplace(std::partition_point(steps.begin(), steps.end(), is_earlier));
     step.kind = "violation";
     step.time = event.time;
     step.Include(event);
-    step.damage = absl::StrCat("A checker reports a violation: ", event.Text("text"), ".");
+    step.damage = absl::StrCat("A checker reports a violation: ", event.Get(field::kText), ".");
     step.text.Add(step.damage);
   }
 }
@@ -57,8 +57,8 @@ void InsertClue(std::vector<DraftStep>& steps, const Clue& clue) {
 
 NodeChange ApplyToView(ReplayedCluster& view, const TraceEvent& event) {
   NodeChange change;
-  if (event.fields.contains("node")) {
-    const NodeView& node = view.node(event.Text("node"));
+  if (event.Has(field::kNode)) {
+    const NodeView& node = view.node(event.Get(field::kNode));
     change = {node.up, node.leads(), node.term, node.vote, node.voters, {}};
   }
   change.lost = view.Apply(event);
@@ -73,8 +73,8 @@ Focus::Focus(const TraceEvents& events, uint64_t op) : op_(op) {
   std::string awaited;
   std::set<ViewEntry> seen;
   for (const TraceEvent& event : events) {
-    if (event.Number("op") == op) awaited = event.type == "call" ? event.Text("text") : "";
-    if (event.type != "log") continue;
+    if (event.Get(field::kOp) == op) awaited = event.type == EventType::kCall ? event.Get(field::kText) : "";
+    if (event.type != EventType::kLog) continue;
     for (const ViewEntry& entry : EntriesOf(event)) {
       if (!seen.insert(entry).second || entry.command != awaited) continue;
       positions_.emplace(entry.index, entry.term);
@@ -115,7 +115,7 @@ std::span<const TraceEvent> Narration::After(const TraceEvent& event) const {
 }
 
 std::string Narration::NameOfCommitted(const ViewEntry& entry) const {
-  return absl::StrCat(committed.at(entry) ? "the confirmed write " : "the committed write ", EntryLabel(entry.command));
+  return absl::StrCat(committed.at(entry) ? "the confirmed write " : "the committed write ", EntryLabel(entry));
 }
 
 std::vector<DraftStep> Narrate(const Experiment& experiment, const TraceEvents& events, const Focus& focus,
@@ -124,7 +124,7 @@ std::vector<DraftStep> Narrate(const Experiment& experiment, const TraceEvents& 
   const std::vector<Narrator> narrators = {NarrateFaults, NarrateLogs, NewElectionNarrator(), NewClientNarrator()};
   for (const TraceEvent& event : events) {
     narration.change = ApplyToView(narration.view, event);
-    if (event.type == "finding" && !experiment.swarm) NarrateFinding(narration, event);
+    if (event.type == EventType::kFinding && !experiment.swarm) NarrateFinding(narration, event);
     for (const Narrator& narrator : narrators) narrator(narration, event);
   }
   std::vector<DraftStep> steps;

@@ -73,7 +73,9 @@ struct NodeChange {
 };
 
 // Whether the nodes run another Raft library. Its story must not claim anything that is known only about Raftly.
-inline bool IsForeignRun(const TraceEvents& events) { return !events.empty() && events.front().type == "adapter"; }
+inline bool IsForeignRun(const TraceEvents& events) {
+  return !events.empty() && events.front().type == EventType::kAdapter;
+}
 
 // The state that all narrators share.
 struct Narration {

@@ -135,10 +135,10 @@ struct TracedOperation {
   const TraceEvent* call = nullptr;
   const TraceEvent* answer = nullptr;  // null if the run ended first
 
-  bool is_read() const { return call->Text("do") == "get"; }
-  bool succeeded() const { return answer != nullptr && answer->Text("outcome") == "ok"; }
+  bool is_read() const { return call->Get(field::kDo) == "get"; }
+  bool succeeded() const { return answer != nullptr && answer->Get(field::kOutcome) == "ok"; }
   bool Precedes(const TracedOperation& other) const { return succeeded() && answer->position < other.call->position; }
-  std::string label() const { return EntryLabel(call->Text("text")); }
+  std::string label() const { return WriteLabel(call->Get(field::kText)); }
   void AddTo(std::vector<size_t>& evidence) const {
     evidence.push_back(call->position);
     if (answer != nullptr) evidence.push_back(answer->position);
@@ -149,11 +149,11 @@ std::vector<TracedOperation> OperationsOf(const TraceEvents& events) {
   std::vector<TracedOperation> operations;
   std::map<uint64_t, size_t> by_number;
   for (const TraceEvent& event : events) {
-    if (event.type == "call") {
-      by_number[event.Number("op")] = operations.size();
+    if (event.type == EventType::kCall) {
+      by_number[event.Get(field::kOp)] = operations.size();
       operations.push_back({&event});
-    } else if (const auto found = by_number.find(event.Number("op"));
-               event.type == "answer" && found != by_number.end()) {
+    } else if (const auto found = by_number.find(event.Get(field::kOp));
+               event.type == EventType::kAnswer && found != by_number.end()) {
       operations[found->second].answer = &event;
     }
   }
@@ -162,30 +162,29 @@ std::vector<TracedOperation> OperationsOf(const TraceEvents& events) {
 
 // Returns the version of the key on which the answer to `operation` is based, or nullopt if the answer does not say.
 std::optional<uint64_t> VersionSeenBy(const TracedOperation& operation) {
-  const bool reports_key = operation.is_read() || operation.answer->Text("outcome") == "rejected";
+  const bool reports_key = operation.is_read() || operation.answer->Get(field::kOutcome) == "rejected";
   const TraceEvent& event = reports_key ? *operation.answer : *operation.call;
-  const char* field = reports_key ? "version" : "if_version";
-  return event.fields.contains(field) ? std::optional(event.Number(field)) : std::nullopt;
+  return event.Find(reports_key ? field::kVersion : field::kIfVersion);
 }
 
 // Returns the latest write that was confirmed before `operation` began, and that is newer than the data on which the
 // answer to `operation` is based. Returns nullptr if there is no such write.
 const TracedOperation* MissedWrite(const std::vector<TracedOperation>& operations, const TracedOperation& operation) {
-  const std::string key = operation.call->Text("key");
+  const std::string key = operation.call->Get(field::kKey);
   const std::optional<uint64_t> seen = VersionSeenBy(operation);
   for (auto write = operations.rbegin(); seen && write != operations.rend(); ++write) {
-    if (write->is_read() || write->call->Text("key") != key || !write->Precedes(operation)) continue;
+    if (write->is_read() || write->call->Get(field::kKey) != key || !write->Precedes(operation)) continue;
     // An absent key has version 0, so a later deletion or the end of a lease would explain that answer.
     const auto may_delete_later = [&](const TracedOperation& other) {
-      const std::string verb = other.call->Text("do");
-      return (verb == "txn" || (verb == "delete" && other.call->Text("key") == key)) && !other.Precedes(*write) &&
+      const std::string verb = other.call->Get(field::kDo);
+      return (verb == "txn" || (verb == "delete" && other.call->Get(field::kKey) == key)) && !other.Precedes(*write) &&
              other.call->position < operation.answer->position;
     };
     const bool may_expire = std::ranges::any_of(operations, [&](const TracedOperation& other) {
-      return other.call->Text("key") == key && other.call->Text("text").find(" with lease ") != std::string::npos;
+      return other.call->Get(field::kKey) == key && other.call->Has(field::kLease);
     });
     if (*seen == 0 && (may_expire || std::ranges::any_of(operations, may_delete_later))) continue;
-    if (write->answer->Number("version") > *seen) return &*write;
+    if (write->answer->Get(field::kVersion) > *seen) return &*write;
   }
   return nullptr;
 }
@@ -193,10 +192,11 @@ const TracedOperation* MissedWrite(const std::vector<TracedOperation>& operation
 // Returns another successful write that had the same condition as `write`, or nullptr if there is none.
 const TracedOperation* RivalWrite(const std::vector<TracedOperation>& operations, const TracedOperation& write) {
   // Version 0 stands for an absent key, and a key can be absent more than once.
-  if (write.call->Number("if_version") == 0) return nullptr;
+  if (write.call->Get(field::kIfVersion) == 0) return nullptr;
   const auto rival = std::find_if(operations.begin(), operations.end(), [&](const TracedOperation& other) {
-    return other.call != write.call && other.succeeded() && other.call->Text("key") == write.call->Text("key") &&
-           other.call->Number("if_version") == write.call->Number("if_version");
+    return other.call != write.call && other.succeeded() &&
+           other.call->Get(field::kKey) == write.call->Get(field::kKey) &&
+           other.call->Get(field::kIfVersion) == write.call->Get(field::kIfVersion);
   });
   return rival == operations.end() ? nullptr : &*rival;
 }
@@ -209,7 +209,7 @@ void ExplainHistory(Finding& finding, const TraceEvents& events) {
            operation.answer->position == finding.events.back();
   });
   if (last == operations.end()) return;
-  const std::string client = absl::StrCat("Client ", last->call->Number("client"));
+  const std::string client = absl::StrCat("Client ", last->call->Get(field::kClient));
   const TracedOperation* other = nullptr;
   if ((other = MissedWrite(operations, *last)) != nullptr) {
     finding.headline =
@@ -217,8 +217,8 @@ void ExplainHistory(Finding& finding, const TraceEvents& events) {
                      RequestOf(*other->call), ", which was confirmed before the client sent its request.");
     if (!last->is_read() && VersionSeenBy(*last) > 0u) {
       absl::StrAppend(&finding.headline, " The node saw version ", *VersionSeenBy(*last), " of ",
-                      last->call->Text("key"), ", but that write had created version ",
-                      other->answer->Number("version"), ".");
+                      last->call->Get(field::kKey), ", but that write had created version ",
+                      other->answer->Get(field::kVersion), ".");
     }
   } else if (last->succeeded() && (other = RivalWrite(operations, *last)) != nullptr) {
     finding.headline = absl::StrCat("The writes ", other->label(), " and ", last->label(),
@@ -237,8 +237,8 @@ void ExplainHistory(Finding& finding, const TraceEvents& events) {
 
 std::string NameOfEntry(const std::optional<ViewEntry>& entry, const std::string& index) {
   if (!entry) return absl::StrCat("log entry ", index);
-  if (IsClientCommand(entry->command)) return absl::StrCat("the write ", EntryLabel(entry->command));
-  const std::string label = EntryLabel(entry->command);
+  if (entry->is_write()) return absl::StrCat("the write ", EntryLabel(*entry));
+  const std::string label = EntryLabel(*entry);
   return label.empty() ? absl::StrCat("the empty entry that begins term ", entry->term)
                        : absl::StrCat("log entry ", index, " (\"", label, "\")");
 }
@@ -252,7 +252,7 @@ void ExplainReport(Finding& finding, const TraceEvents& events) {
   const std::string command =
       entry ? entry->command : absl::StrCat("put ", captures["{key}"], "=", captures["{value}"]);
   const std::vector<TracedOperation> operations = OperationsOf(events);
-  const auto wrote_entry = [&](const TracedOperation& one) { return one.call->Text("text") == command; };
+  const auto wrote_entry = [&](const TracedOperation& one) { return one.call->Get(field::kText) == command; };
   // If several clients have sent the same command, the trace does not say whose command the entry holds.
   if (std::count_if(operations.begin(), operations.end(), wrote_entry) != 1) return;
   std::vector<size_t> evidence;
@@ -266,7 +266,7 @@ std::optional<ViewEntry> EntryNamedBy(const Finding& finding, const TraceEvents&
   Captures captures = TranslationOf(finding.text).second;
   if (!captures.contains("{index}")) return std::nullopt;
   for (const TraceEvent& event : events) {
-    if (event.type != "log") continue;
+    if (event.type != EventType::kLog) continue;
     for (const ViewEntry& entry : EntriesOf(event)) {
       if (absl::StrCat(entry.index) == captures["{index}"] && absl::StrCat(entry.term) == captures["{of}"])
         return entry;

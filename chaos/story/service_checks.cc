@@ -5,7 +5,6 @@
 #include <optional>
 
 #include "absl/functional/function_ref.h"
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "chaos/trace/replayed_cluster.h"
 #include "chaos/trace/wording.h"
@@ -25,7 +24,7 @@ void ReplayExperiment(const Experiment& experiment, const TraceEvents& events,
   ReplayedCluster view(experiment);
   for (const TraceEvent& event : events) {
     visit(event, view);
-    if (event.type == "closing") return;
+    if (event.type == EventType::kClosing) return;
     view.Apply(event);
   }
 }
@@ -50,28 +49,29 @@ class OutageFinder {
 
   void Visit(const TraceEvent& event, const ReplayedCluster& view) {
     if (!waiting_.empty()) Extend(event);
-    if (event.type == "call" && event.Text("do") != "get") {
+    if (event.type == EventType::kCall && event.Get(field::kDo) != "get") {
       OnWrite(event, view);
-    } else if (event.type == "answer") {
-      waiting_.erase(event.Number("op"));
+    } else if (event.type == EventType::kAnswer) {
+      waiting_.erase(event.Get(field::kOp));
       // "rejected" means that the write was committed but had no effect, so the cluster was available.
-      const std::string outcome = event.Text("outcome");
-      if (outcome == "rejected" || (outcome == "ok" && !event.fields.contains("value"))) End();
-    } else if (avoidable_only_ && event.type == "health" && event.Names("nodes").empty()) {
+      const std::string outcome = event.Get(field::kOutcome);
+      if (outcome == "rejected" || (outcome == "ok" && !event.Has(field::kValue))) End();
+    } else if (avoidable_only_ && event.type == EventType::kHealth && event.Get(field::kNodes).empty()) {
       End();
-    } else if (avoidable_only_ && event.type == "role" && event.Text("role") == ToString(Role::kLeader)) {
-      std::erase_if(waiting_, [&](const auto& write) { return write.second != event.Text("node"); });
+    } else if (avoidable_only_ && event.type == EventType::kRole &&
+               event.Get(field::kRole) == ToString(Role::kLeader)) {
+      std::erase_if(waiting_, [&](const auto& write) { return write.second != event.Get(field::kNode); });
     }
   }
   const Outage& longest() const { return longest_; }
 
  private:
   void OnWrite(const TraceEvent& call, const ReplayedCluster& view) {
-    const NodeId node = call.Text("node");
+    const NodeId node = call.Get(field::kNode);
     const bool misdirected = view.leader() != nullptr && view.leader()->id != node;
     if (avoidable_only_ && (view.healthy().empty() || misdirected)) return;
     if (current_.first == nullptr || call.time - current_.last->time > max_pause_) current_.first = &call;
-    waiting_[call.Number("op")] = node;
+    waiting_[call.Get(field::kOp)] = node;
     Extend(call);
   }
   void Extend(const TraceEvent& event) {
@@ -119,11 +119,11 @@ Finding FindDisruptedLeaders(const Experiment& experiment, const TraceEvents& ev
   std::vector<size_t> since_last_fault;
   std::vector<size_t> most;
   ReplayExperiment(experiment, events, [&](const TraceEvent& event, const ReplayedCluster& view) {
-    if (event.type == "action" && !IsClientOperation(experiment.actions[event.Get<size_t>("action")].what)) {
+    if (event.type == EventType::kAction && !IsClientOperation(experiment.actions[event.Get(field::kAction)].what)) {
       since_last_fault.clear();
     }
-    if (event.type != "role" || event.Text("why") != ToString(RoleReason::kHigherTerm)) return;
-    const NodeId node = event.Text("node");
+    if (event.type != EventType::kRole || event.Find(field::kReason) != RoleReason::kHigherTerm) return;
+    const NodeId node = event.Get(field::kNode);
     if (view.leader() != &view.node(node) || !view.healthy().contains(node)) return;
     since_last_fault.push_back(event.position);
     if (since_last_fault.size() > most.size()) most = since_last_fault;
@@ -162,9 +162,9 @@ Finding FindFullDiskAborts(const Experiment& experiment, const TraceEvents& even
   Paragraph paragraph;
   std::vector<size_t> aborts;
   ReplayExperiment(experiment, events, [&](const TraceEvent& event, const ReplayedCluster& view) {
-    if (event.type != "process" || event.Text("what") != "aborted") return;
-    const NodeView& node = view.node(event.Text("node"));
-    if (!node.faults.contains(kDiskFullFault) || !absl::StrContains(event.Text("why"), "space")) return;
+    if (event.type != EventType::kProcess || event.Get(field::kWhat) != "aborted") return;
+    const NodeView& node = view.node(event.Get(field::kNode));
+    if (!node.faults.contains(kDiskFullFault) || event.Get(field::kCause) != SimObserver::Cause::kDiskFull) return;
     paragraph.Add(node.id, "$ stopped because its disk was full.", "$ stopped because their disks were full.");
     aborts.push_back(event.position);
   });

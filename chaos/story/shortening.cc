@@ -188,7 +188,7 @@ Drafts ShortenRandomRun(Drafts steps, const Experiment& experiment, const TraceE
     introduction.text.Add("Clients read and write throughout the run. The story omits most of their requests.");
     std::set<size_t> routine;
     for (const TraceEvent& event : events) {
-      if (IsRandomCall(event) || event.fields.contains("by")) routine.insert(event.position);
+      if (IsRandomCall(event) || event.Has(field::kBy)) routine.insert(event.position);
     }
     std::erase_if(steps, [&](const DraftStep& step) {
       return step.kind == "client" && routine.contains(step.events.front()) && !ContainsAny(step, finding.events);

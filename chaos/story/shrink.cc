@@ -41,7 +41,7 @@ struct Failure {
 std::vector<uint64_t> RandomFaultsOf(const TraceEvents& events) {
   std::vector<uint64_t> numbers;
   for (const TraceEvent& event : events) {
-    if (event.type == "fault" && event.Number("number") > 0) numbers.push_back(event.Number("number"));
+    if (event.type == EventType::kFault && event.Get(field::kNumber) > 0) numbers.push_back(event.Get(field::kNumber));
   }
   return numbers;
 }
@@ -56,18 +56,18 @@ std::optional<Failure> FailureOf(const Experiment& experiment, const LabResult& 
   failure.size = {.nodes = experiment.nodes, .time = experiment.duration};
   const size_t last = finding.events.empty() ? SIZE_MAX : *std::ranges::max_element(finding.events);
   for (const TraceEvent& event : result.events) {
-    if (IsRandomCall(event)) failure.operations.push_back({event.time / 1ms * 1ms, event.Get<int>("client")});
+    if (IsRandomCall(event)) failure.operations.push_back({event.time / 1ms * 1ms, event.Get(field::kClient)});
     if (event.position > last) continue;
     if (event.position == last) failure.size.time = event.time;
-    if (event.type == "call" && event.Number("attempt") == 1) ++failure.size.operations;
-    if (event.type == "fault" && event.Number("number") > 0) ++failure.size.faults;
-    if (event.type == "action" && !IsClientOperation(experiment.actions[event.Get<size_t>("action")].what))
+    if (event.type == EventType::kCall && event.Get(field::kAttempt) == 1) ++failure.size.operations;
+    if (event.type == EventType::kFault && event.Get(field::kNumber) > 0) ++failure.size.faults;
+    if (event.type == EventType::kAction && !IsClientOperation(experiment.actions[event.Get(field::kAction)].what))
       ++failure.size.faults;
   }
   if (!experiment.swarm) return failure;
   if (checker == kRaftSafety.name) failure.property = finding.text.substr(0, finding.text.find(':'));
   const std::optional<ViewEntry> entry = EntryNamedBy(finding, result.events);
-  failure.names_a_write = entry && IsClientCommand(entry->command);
+  failure.names_a_write = entry && entry->is_write();
   failure.before_end = failure.size.time < experiment.duration;
   return failure;
 }

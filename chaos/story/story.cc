@@ -18,7 +18,7 @@ namespace {
 std::vector<ShownEntry> ShownEntries(const std::vector<ViewEntry>& entries, const Focus& focus) {
   std::vector<ShownEntry> shown;
   const auto show = [&](const ViewEntry& entry) {
-    return ShownEntry{entry.index, entry.term, EntryLabel(entry.command), focus.Covers(entry)};
+    return ShownEntry{entry.index, entry.term, EntryLabel(entry), focus.Covers(entry)};
   };
   const auto first = entries.end() - static_cast<std::ptrdiff_t>(std::min(entries.size(), kMaxShownEntries));
   std::transform(first, entries.end(), std::back_inserter(shown), show);
@@ -71,7 +71,8 @@ std::vector<StoryStep> FinishSteps(const Experiment& experiment, const TraceEven
     if (next != SIZE_MAX && drafts[i + 1].kind == "violation") next = std::max(next, draft.events.back() + 1);
     const Duration settled = draft.until + experiment.timings.heartbeat * 3 / 2;
     for (; event != events.end() && event->position < next && event->time <= settled; ++event) {
-      if (event->type == "closing" && draft.kind != "closing" && event->position >= draft.events.back()) break;
+      if (event->type == EventType::kClosing && draft.kind != "closing" && event->position >= draft.events.back())
+        break;
       view.Apply(*event);
     }
     StoryStep& step = steps.emplace_back();
@@ -95,8 +96,8 @@ std::vector<StoryStep> FinishSteps(const Experiment& experiment, const TraceEven
 // Returns the steps that show the events in `evidence`. Leaves out events after the end of the story.
 std::vector<size_t> StepsOfEvidence(const Drafts& drafts, const TraceEvents& events,
                                     const std::vector<size_t>& evidence) {
-  const auto closing =
-      std::find_if(events.begin(), events.end(), [](const TraceEvent& event) { return event.type == "closing"; });
+  const auto closing = std::find_if(events.begin(), events.end(),
+                                    [](const TraceEvent& event) { return event.type == EventType::kClosing; });
   std::vector<size_t> steps;
   for (size_t i = 0; i < evidence.size() && !drafts.empty(); ++i) {
     const size_t step = StepOfEvent(drafts, evidence[i]);
@@ -134,14 +135,14 @@ std::string GoodOutcome(const LabResult& result, uint64_t focus) {
   const TraceEvent* call = nullptr;
   bool confirmed = false;
   for (const TraceEvent& event : result.events) {
-    if (focus == 0 || event.Number("op") != focus) continue;
-    if (event.type == "call") call = &event;
-    confirmed = event.Text("outcome") == "ok";
+    if (focus == 0 || event.Get(field::kOp) != focus) continue;
+    if (event.type == EventType::kCall) call = &event;
+    confirmed = event.Get(field::kOutcome) == "ok";
   }
-  if (call != nullptr && call->Text("do") != "get") {
-    const std::string write = absl::StrCat("write ", EntryLabel(call->Text("text")));
+  if (call != nullptr && call->Get(field::kDo) != "get") {
+    const std::string write = absl::StrCat("write ", WriteLabel(call->Get(field::kText)));
     if (!confirmed) return absl::StrCat("The ", write, " was never confirmed, so no client was misled.");
-    if (call->Number("attempt") > 1) {
+    if (call->Get(field::kAttempt) > 1) {
       return absl::StrCat("The ", write, " was not confirmed at first; the client retried and succeeded.");
     }
     return absl::StrCat("The confirmed ", write, " is safe, and no client gets a wrong answer.");
@@ -206,8 +207,8 @@ uint64_t FocusOf(const LabResult& result) {
     const std::vector<size_t> evidence = (is_random ? Explained(verdict, result.events) : verdict.finding).events;
     uint64_t focus = 0;
     for (const TraceEvent& event : result.events) {
-      const bool is_write = event.type == "call" && event.Text("do") != "get";
-      if (is_write && std::count(evidence.begin(), evidence.end(), event.position) > 0) focus = event.Number("op");
+      const bool is_write = event.type == EventType::kCall && event.Get(field::kDo) != "get";
+      if (is_write && std::count(evidence.begin(), evidence.end(), event.position) > 0) focus = event.Get(field::kOp);
     }
     if (focus > 0) return focus;
   }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "chaos/trace/result.h"
+#include "chaos/trace/wording.h"
 #include "raftly/advanced/check.h"
 
 namespace raftly {
@@ -34,8 +35,8 @@ std::vector<ViewEntry> ApplyRecovery(NodeView& node, const TraceEvent& event, st
   lost.insert(lost.end(), node.log.begin(), node.log.end());
   node.log = EntriesOf(event);
   node.has_started = node.up = true;
-  node.term = event.Number("term");
-  node.vote = event.Text("voted_for");
+  node.term = event.Get(field::kTerm);
+  node.vote = event.Get(field::kVotedFor);
   node.commit = node.base;
   node.durable = node.synced = node.last();
   std::erase_if(lost, [&](const ViewEntry& entry) { return node.Holds(entry); });
@@ -69,33 +70,34 @@ std::set<ViewEntry> EntriesThrough(const NodeView& node, uint64_t index, uint64_
 }
 
 std::vector<ViewEntry> ApplyToNode(NodeView& node, const TraceEvent& event) {
-  const std::string& type = event.type;
-  if (type == "process") return ApplyProcess(node, event.Text("what"));
-  if (type == "cut") return TakeFrom(node, event.Number("from"));
-  if (type == "log") {
+  const EventType type = event.type;
+  if (type == EventType::kProcess) return ApplyProcess(node, event.Get(field::kWhat));
+  if (type == EventType::kCut) return TakeFrom(node, event.Get(field::kFromIndex));
+  if (type == EventType::kLog) {
     const std::vector<ViewEntry> entries = EntriesOf(event);
     node.log.insert(node.log.end(), entries.begin(), entries.end());
-  } else if (type == "commit") {
-    node.commit = event.Number("index");
-  } else if (type == "durable") {
-    node.durable = event.Number("index");
-  } else if (type == "disk" && event.Text("what") == "synced") {
+  } else if (type == EventType::kCommit) {
+    node.commit = event.Get(field::kIndex);
+  } else if (type == EventType::kDurable) {
+    node.durable = event.Get(field::kIndex);
+  } else if (type == EventType::kDisk && event.Get(field::kWhat) == "synced") {
     node.synced = node.last();
-  } else if (type == "term" || type == "vote") {
-    SetTerm(node, event.Number("term"));
-    if (type == "vote") node.vote = event.Text("for");
-  } else if (type == "role") {
-    SetTerm(node, event.Number("term"));
+  } else if (type == EventType::kTerm || type == EventType::kVote) {
+    SetTerm(node, event.Get(field::kTerm));
+    if (type == EventType::kVote) node.vote = event.Get(field::kFor);
+  } else if (type == EventType::kRole) {
+    SetTerm(node, event.Get(field::kTerm));
     for (const Role role : {Role::kFollower, Role::kPreCandidate, Role::kCandidate, Role::kLeader}) {
-      if (event.Text("role") == ToString(role)) node.role = role;
+      if (event.Get(field::kRole) == ToString(role)) node.role = role;
     }
     if (node.role == Role::kCandidate) node.vote = node.id;
-  } else if (type == "members") {
-    node.voters = event.Names("voters");
-    node.learners = event.Names("learners");
-  } else if (type == "loaded") {
+  } else if (type == EventType::kMembers) {
+    const std::set<NodeId> voters = event.Get(field::kVoters), learners = event.Get(field::kLearners);
+    node.voters.assign(voters.begin(), voters.end());
+    node.learners.assign(learners.begin(), learners.end());
+  } else if (type == EventType::kLoaded) {
     node.faults.erase(kCorruptMemoryFault);
-  } else if (type == "repair" && event.Text("what") != "waits" && event.Text("place") == "disk") {
+  } else if (type == EventType::kRepair && event.Get(field::kWhat) != "waits" && event.Get(field::kPlace) == "disk") {
     node.faults.erase(kCorruptDiskFault);
   }
   return {};
@@ -103,10 +105,16 @@ std::vector<ViewEntry> ApplyToNode(NodeView& node, const TraceEvent& event) {
 
 }  // namespace
 
+std::string EntryLabel(const ViewEntry& entry) {
+  if (entry.is_write()) return WriteLabel(entry.command);
+  return entry.kind == EntryKind::kNoOp ? "" : entry.kind == EntryKind::kClock ? "clock" : "members";
+}
+
 std::vector<ViewEntry> EntriesOf(const TraceEvent& event) {
   std::vector<ViewEntry> entries;
-  for (const auto& entry : event.fields["entries"]) {
+  for (const auto& entry : event.Get(field::kEntries)) {
     entries.push_back({entry[0].get<uint64_t>(), entry[1].get<uint64_t>(), entry[2].get<std::string>()});
+    if (entry.size() > 3) entry[3].get_to(entries.back().kind);
   }
   return entries;
 }
@@ -138,21 +146,23 @@ size_t ReplayedCluster::IndexOf(const NodeId& id) const {
 }
 
 std::vector<ViewEntry> ReplayedCluster::Apply(const TraceEvent& event) {
-  if (event.fields.contains("node")) {
-    NodeView& node = nodes_[IndexOf(event.Text("node"))];
-    if (event.type == "base") return MoveBase(node, event.Number("index"), event.Number("term"));
-    if (event.type != "recovered") return ApplyToNode(node, event);
-    const auto base = event.Get<std::pair<uint64_t, uint64_t>>("base");
+  if (event.Has(field::kNode)) {
+    NodeView& node = nodes_[IndexOf(event.Get(field::kNode))];
+    if (event.type == EventType::kBase) return MoveBase(node, event.Get(field::kIndex), event.Get(field::kTerm));
+    if (event.type != EventType::kRecovered) return ApplyToNode(node, event);
+    const auto base = event.Get(field::kBase);
     std::vector<ViewEntry> lost = MoveBase(node, base.first, base.second);
     return ApplyRecovery(node, event, std::move(lost));
   }
-  if (event.type == "action") {
+  if (event.type == EventType::kAction) {
     ApplyAction(event);
-  } else if (event.type == "links") {
-    cut_ = event.Get<std::set<std::pair<NodeId, NodeId>>>("cut");
-  } else if (event.type == "health") {
-    healthy_ = event.Get<std::set<NodeId>>("nodes");
-  } else if (event.type == "closing") {
+  } else if (event.type == EventType::kLinks) {
+    const auto cut = event.Get(field::kCut);
+    cut_ = {cut.begin(), cut.end()};
+  } else if (event.type == EventType::kHealth) {
+    const std::vector<NodeId> healthy = event.Get(field::kNodes);
+    healthy_ = {healthy.begin(), healthy.end()};
+  } else if (event.type == EventType::kClosing) {
     for (NodeView& node : nodes_) {
       node.faults.erase(kDiskFullFault);
       node.faults.erase(kSlowDiskFault);
@@ -186,21 +196,21 @@ std::vector<ViewEntry> ReplayedCluster::MoveBase(NodeView& node, uint64_t index,
 }
 
 void ReplayedCluster::ApplyAction(const TraceEvent& event) {
-  const std::vector<NodeId> targets = event.Names("nodes");
+  const std::vector<NodeId> targets = event.Get(field::kNodes);
   if (targets.empty()) return;
   std::set<std::string>& faults = nodes_[IndexOf(targets.front())].faults;
   const auto set = [&](const char* fault, bool active) {
     faults.erase(fault);
     if (active) faults.insert(fault);
   };
-  const std::string what = event.Text("do");
-  if (what == "full_disk") set(kDiskFullFault, event.Get<bool>("full"));
-  if (what == "slow_disk") set(kSlowDiskFault, event.Get<double>("ms") > 0);
+  const std::string what = event.Get(field::kDo);
+  if (what == "full_disk") set(kDiskFullFault, event.Get(field::kFull));
+  if (what == "slow_disk") set(kSlowDiskFault, event.Get(field::kMs) > 0);
   if (what == "flip_bit" || what == "bad_sector") set(kCorruptDiskFault, true);
   if (what == "flip_memory") set(kCorruptMemoryFault, true);
   if (what == "clock_skew") {
-    set("slow clock", event.Get<int64_t>("ppm") < 0);
-    set("fast clock", event.Get<int64_t>("ppm") > 0);
+    set("slow clock", event.Get(field::kPpm) < 0);
+    set("fast clock", event.Get(field::kPpm) > 0);
   }
 }
 

@@ -19,9 +19,13 @@ struct ViewEntry {
   uint64_t index = 0;
   uint64_t term = 0;
   std::string command;  // as the trace describes it, such as "put k=v"
+  EntryKind kind = EntryKind::kWrite;
 
+  bool is_write() const { return kind == EntryKind::kWrite; }
   auto operator<=>(const ViewEntry&) const = default;
 };
+// Returns the short name of an entry, such as "k=v" or "members". The name of a no-op is empty.
+std::string EntryLabel(const ViewEntry& entry);
 // Returns the entries of a "log" or "recovered" event.
 std::vector<ViewEntry> EntriesOf(const TraceEvent& event);
 

@@ -92,8 +92,8 @@ nlohmann::ordered_json ToJson(const LabVerdict& verdict) {
 }
 
 std::string TraceDocument(const Experiment& experiment, const Trace& trace, const LabResult& result,
-                          const Trace::Fields& cast) {
-  using Fields = Trace::Fields;
+                          const nlohmann::ordered_json& cast) {
+  using Fields = nlohmann::ordered_json;
   Fields verdicts = Fields::array();
   for (const LabVerdict& verdict : result.verdicts) verdicts.push_back(ToJson(verdict));
   const TraceSummary& s = result.summary;

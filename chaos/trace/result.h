@@ -41,7 +41,7 @@ struct LabResult {
 
 // Returns the JSON document that chaos/trace/trace.h describes. `cast` maps aliases such as "L" to the ids of nodes.
 std::string TraceDocument(const Experiment& experiment, const Trace& trace, const LabResult& result,
-                          const Trace::Fields& cast = Trace::Fields::object());
+                          const nlohmann::ordered_json& cast = nlohmann::ordered_json::object());
 
 Settings SettingsOf(const Experiment& experiment);
 // Returns the experiment that replays a seed of the simulator until its random faults end. If the simulator ran for

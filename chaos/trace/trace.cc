@@ -8,6 +8,7 @@
 #include "absl/strings/str_format.h"
 #include "chaos/sim/sim_node.h"
 #include "chaos/trace/trace_fields.h"
+#include "raftly/advanced/check.h"
 
 namespace raftly {
 namespace {
@@ -52,16 +53,21 @@ std::string_view NameOf(SimObserver::Lost why) {
 
 }  // namespace
 
-size_t Trace::Add(std::string_view what, const Fields& fields) {
+size_t Trace::Add(EventType type, const Fields& fields) {
+  const EventSchema& schema = SchemaOf(type);
+  for (auto item = fields.json().begin(); item != fields.json().end(); ++item) {
+    RAFTLY_CHECK(std::ranges::count(schema.fields, item.key(), &EventSchema::Field::name) > 0,
+                 "an event must have only the fields of its type");
+  }
   const Duration now = this->now();
   // A step ends when the scheduler runs a task, and also when time passes without one. Both numbers only grow.
   const uint64_t progress = scheduler_->events() + static_cast<uint64_t>(now.count());
   if (std::exchange(scheduler_events_, progress) != progress) ++step_;
   std::string line = absl::StrFormat("{\"t\":%d.%06d,\"s\":%d,\"e\":\"%s\"", now.count() / 1'000'000,
-                                     now.count() % 1'000'000, step_, std::string(what));
-  if (!fields.empty()) {
+                                     now.count() % 1'000'000, step_, std::string(schema.name));
+  if (!fields.json().empty()) {
     // Replace bytes that are not UTF-8: commands may contain binary data.
-    line.append(1, ',').append(fields.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace).substr(1));
+    line.append(1, ',').append(fields.json().dump(-1, ' ', false, nlohmann::json::error_handler_t::replace).substr(1));
   } else {
     line.append(1, '}');
   }
@@ -69,9 +75,10 @@ size_t Trace::Add(std::string_view what, const Fields& fields) {
   if (full_) return size_;
   if (size_ > 0) events_.append(",\n");
   events_.append(line);
-  const bool routine_message = what == "arrived" || what == "lost" || (what == "sent" && !fields.contains("why"));
-  if (!routine_message && what != "apply" && what != "core") {
-    notable_events_.push_back({.position = size_, .time = now, .type = std::string(what), .fields = fields});
+  const bool routine_message =
+      type == EventType::kArrived || type == EventType::kLost || (type == EventType::kSent && !fields.Has(field::kWhy));
+  if (!routine_message && type != EventType::kApply && type != EventType::kCore) {
+    notable_events_.push_back({fields, size_, now, type});
   }
   return size_++;
 }
@@ -79,91 +86,104 @@ size_t Trace::Add(std::string_view what, const Fields& fields) {
 // ---- Messages ------------------------------------------------------------------------------------------------------
 
 void Trace::OnSent(const Message& message) {
-  Fields fields = {{"n", message.number}, {"from", id(message.from)}, {"to", id(message.to)}};
-  if (message.answers > 0) fields["answers"] = message.answers;
+  Fields fields = {{field::kN, message.number}, {field::kFrom, id(message.from)}, {field::kTo, id(message.to)}};
+  if (message.answers > 0) fields.Set(field::kAnswers, message.answers);
   AddContent(fields, message, describe_);
-  Add("sent", fields);
+  Add(EventType::kSent, fields);
   if (!ended_) ++summary_.messages;
 }
 
-void Trace::OnArrived(uint64_t number) { Add("arrived", {{"n", number}}); }
+void Trace::OnArrived(uint64_t number) { Add(EventType::kArrived, {{field::kN, number}}); }
 
 void Trace::OnLost(uint64_t number, Lost why) {
-  Add("lost", {{"n", number}, {"why", std::string(NameOf(why))}});
+  Add(EventType::kLost, {{field::kN, number}, {field::kWhy, std::string(NameOf(why))}});
   if (!ended_) ++summary_.messages_lost;
 }
 
 // ---- Nodes ---------------------------------------------------------------------------------------------------------
 
-void Trace::OnProcess(int node, Process what, const std::string& why) {
-  Fields fields = {{"node", id(node)}, {"what", std::string(NameOf(what))}};
-  if (!why.empty()) fields["why"] = why;
-  Add("process", fields);
+void Trace::OnProcess(int node, Process what, Cause cause, const std::string& why) {
+  Fields fields = {{field::kNode, id(node)}, {field::kWhat, std::string(NameOf(what))}};
+  if (!why.empty()) fields.Set(field::kWhy, why);
+  if (cause != Cause::kOther) fields.Set(field::kCause, cause);
+  Add(EventType::kProcess, fields);
   if (what == Process::kAborted && !ended_) ++summary_.aborted;
 }
 
 void Trace::OnRecovered(int node, const Wal::OpenResult& opened) {
   Node& known = of(node);
-  known.core = nullptr;
+  known.core = {};
   known.base = opened.base;
   known.last = known.durable = opened.entries.empty() ? opened.base.index : opened.entries.back().index;
   known.term = known.durable_term = opened.hard_state.term;
   known.durable_vote = opened.hard_state.voted_for;
-  Add("recovered", {{"node", id(node)},
-                    {"term", opened.hard_state.term.value},
-                    {"voted_for", opened.hard_state.voted_for},
-                    {"base", {opened.base.index.value, opened.base.term.value}},
-                    {"entries", ListOf(opened.entries, describe_)},
-                    {"torn_bytes", opened.torn_tail ? opened.torn_tail->bytes : 0}});
+  Add(EventType::kRecovered, {{field::kNode, id(node)},
+                              {field::kTerm, opened.hard_state.term.value},
+                              {field::kVotedFor, opened.hard_state.voted_for},
+                              {field::kBase, {opened.base.index.value, opened.base.term.value}},
+                              {field::kEntries, ListOf(opened.entries, describe_)},
+                              {field::kTornBytes, opened.torn_tail ? opened.torn_tail->bytes : 0}});
 }
 
 void Trace::OnCoreEvent(int node, const CoreEvent& event) {
   if (const auto* e = std::get_if<RoleChanged>(&event)) {
-    Add("role", {{"node", id(node)},
-                 {"role", std::string(ToString(e->to))},
-                 {"term", e->term.value},
-                 {"why", std::string(ToString(e->reason))}});
+    Add(EventType::kRole, {{field::kNode, id(node)},
+                           {field::kRole, std::string(ToString(e->to))},
+                           {field::kTerm, e->term.value},
+                           {field::kWhy, std::string(ToString(e->reason))},
+                           {field::kReason, e->reason}});
     if (e->to == Role::kLeader && !ended_) ++summary_.leader_changes;
   } else if (const auto* leader = std::get_if<LeaderChanged>(&event)) {
-    Add("leader", {{"node", id(node)}, {"leader", leader->leader}, {"term", leader->term.value}});
+    Add(EventType::kLeader,
+        {{field::kNode, id(node)}, {field::kLeader, leader->leader}, {field::kTerm, leader->term.value}});
   } else if (const auto* campaign = std::get_if<ElectionStarted>(&event)) {
-    Add("campaign",
-        {{"node", id(node)}, {"role", std::string(ToString(campaign->role))}, {"term", campaign->term.value}});
+    Add(EventType::kCampaign, {{field::kNode, id(node)},
+                               {field::kRole, std::string(ToString(campaign->role))},
+                               {field::kTerm, campaign->term.value}});
     if (campaign->role == Role::kCandidate && !ended_) ++summary_.elections;
   } else if (const auto* vote = std::get_if<VoteCast>(&event)) {
-    Add("vote", {{"node", id(node)}, {"for", vote->candidate}, {"term", vote->term.value}});
+    Add(EventType::kVote, {{field::kNode, id(node)}, {field::kFor, vote->candidate}, {field::kTerm, vote->term.value}});
   } else if (const auto* rejected = std::get_if<VoteRejected>(&event)) {
-    Add("no_vote", {{"node", id(node)},
-                    {"for", rejected->candidate},
-                    {"term", rejected->term.value},
-                    {"pre_vote", rejected->pre_vote},
-                    {"why", std::string(ToString(rejected->why))}});
+    Add(EventType::kNoVote, {{field::kNode, id(node)},
+                             {field::kFor, rejected->candidate},
+                             {field::kTerm, rejected->term.value},
+                             {field::kPreVote, rejected->pre_vote},
+                             {field::kWhy, std::string(ToString(rejected->why))},
+                             {field::kRejection, rejected->why}});
   } else if (const auto* cut = std::get_if<LogTruncated>(&event)) {
     of(node).last = std::min(of(node).last, Index{cut->from.value - 1});
     of(node).durable = std::min(of(node).durable, of(node).last);
-    Add("cut", {{"node", id(node)}, {"from", cut->from.value}, {"entries", cut->entries}, {"leader", cut->leader}});
+    Add(EventType::kCut, {{field::kNode, id(node)},
+                          {field::kFromIndex, cut->from.value},
+                          {field::kEntryCount, cut->entries},
+                          {field::kLeader, cut->leader}});
   } else if (const auto* commit = std::get_if<CommitAdvanced>(&event)) {
-    Add("commit", {{"node", id(node)}, {"index", commit->commit.value}});
+    Add(EventType::kCommit, {{field::kNode, id(node)}, {field::kIndex, commit->commit.value}});
     if (!ended_) summary_.committed = std::max(summary_.committed, commit->commit.value);
   } else if (const auto* installed = std::get_if<SnapshotInstalled>(&event)) {
     const LogPosition at = installed->last_included;
-    Add("snapshot", {{"node", id(node)}, {"what", "installed"}, {"index", at.index.value}, {"term", at.term.value}});
+    Add(EventType::kSnapshot, {{field::kNode, id(node)},
+                               {field::kWhat, "installed"},
+                               {field::kIndex, at.index.value},
+                               {field::kTerm, at.term.value}});
   } else if (const auto* transfer = std::get_if<LeadershipTransferEvent>(&event);
              transfer != nullptr && transfer->what == LeadershipTransferEvent::Phase::kBegun) {
-    Add("transfer", {{"node", id(node)},
-                     {"to", transfer->to},
-                     {"why", std::string(ToString(transfer->why.value_or(RoleReason::kLeadershipTransfer)))}});
+    const RoleReason reason = transfer->why.value_or(RoleReason::kLeadershipTransfer);
+    Add(EventType::kTransfer, {{field::kNode, id(node)},
+                               {field::kTo, transfer->to},
+                               {field::kWhy, std::string(ToString(reason))},
+                               {field::kReason, reason}});
   } else if (const auto* sending = std::get_if<SnapshotTransferEvent>(&event);
              sending != nullptr && sending->what == SnapshotTransferEvent::Phase::kBegun) {
     const LogPosition at = sending->last_included;
-    Add("snapshot", {{"node", id(node)},
-                     {"what", "sends"},
-                     {"index", at.index.value},
-                     {"term", at.term.value},
-                     {"to", sending->peer}});
+    Add(EventType::kSnapshot, {{field::kNode, id(node)},
+                               {field::kWhat, "sends"},
+                               {field::kIndex, at.index.value},
+                               {field::kTerm, at.term.value},
+                               {field::kTo, sending->peer}});
     if (!ended_) ++summary_.snapshots_sent;
   } else if (!std::holds_alternative<ConfigurationChanged>(event)) {
-    Add("note", {{"node", id(node)}, {"text", Describe(event)}});
+    Add(EventType::kNote, {{field::kNode, id(node)}, {field::kText, Describe(event)}});
   }
 }
 
@@ -176,10 +196,11 @@ void Trace::NoteConfiguration(int node, const RaftCore& core) {
   const bool starts = !known.has_value();
   known = now;
   if (starts) return;
-  Fields fields = {{"node", id(node)}, {"at", core.configuration_index().value}, {"voters", now.voters}};
-  if (now.joint()) fields["outgoing"] = now.outgoing;
-  if (!now.learners.empty()) fields["learners"] = now.learners;
-  Add("members", fields);
+  Fields fields = {
+      {field::kNode, id(node)}, {field::kAt, core.configuration_index().value}, {field::kVoters, now.voters}};
+  if (now.joint()) fields.Set(field::kOutgoing, now.outgoing);
+  if (!now.learners.empty()) fields.Set(field::kLearners, now.learners);
+  Add(EventType::kMembers, fields);
 }
 
 void Trace::NoteLog(int node, const Log& log) {
@@ -187,19 +208,23 @@ void Trace::NoteLog(int node, const Log& log) {
   if (log.base().index > known.base.index) {
     known.base = log.base();
     known.last = std::max(known.last, known.base.index);
-    Add("base", {{"node", id(node)}, {"index", known.base.index.value}, {"term", known.base.term.value}});
+    Add(EventType::kBase,
+        {{field::kNode, id(node)}, {field::kIndex, known.base.index.value}, {field::kTerm, known.base.term.value}});
   }
   // Add the missing "cut" event: the core reports none when it discards a log that conflicts with a snapshot.
   if (log.last().index < known.last) {
     const Index last = log.last().index;
-    Add("cut", {{"node", id(node)}, {"from", last.value + 1}, {"entries", known.last - last}, {"leader", ""}});
+    Add(EventType::kCut, {{field::kNode, id(node)},
+                          {field::kFromIndex, last.value + 1},
+                          {field::kEntryCount, known.last - last},
+                          {field::kLeader, ""}});
   }
   if (log.last().index > known.last) {
     const Entries appended = log.From(std::max(known.last + 1, log.first_in_memory()));
     for (const Entry& entry : appended) {
       entries_.try_emplace(entry.position(), KnownEntry{entry, log.TermAt(Index{entry.index.value - 1})});
     }
-    Add("log", {{"node", id(node)}, {"entries", ListOf(appended, describe_)}});
+    Add(EventType::kLog, {{field::kNode, id(node)}, {field::kEntries, ListOf(appended, describe_)}});
   }
   known.last = log.last().index;
 }
@@ -214,28 +239,28 @@ void Trace::NoteDurable(int node, const RaftCore& core) {
     known.durable_term = core.term();
     known.durable_vote = core.voted_for();
   }
-  Add("durable", {{"node", id(node)},
-                  {"index", known.durable.value},
-                  {"term", known.durable_term.value},
-                  {"voted_for", known.durable_vote}});
+  Add(EventType::kDurable, {{field::kNode, id(node)},
+                            {field::kIndex, known.durable.value},
+                            {field::kTerm, known.durable_term.value},
+                            {field::kVotedFor, known.durable_vote}});
 }
 
 void Trace::NoteCore(int node, const RaftCore& core) {
-  Fields fields = {{"node", id(node)}, {"voted_for", core.voted_for()}};
+  Fields fields = {{field::kNode, id(node)}, {field::kVotedFor, core.voted_for()}};
   // Except on a leader and during a leadership transfer, a core's next deadline is that of its election timer.
   if (core.role() != Role::kLeader && !core.transferring_leadership() && core.next_deadline() != kNever) {
-    fields["deadline"] = static_cast<double>(core.next_deadline().time_since_epoch().count()) / 1e6;
+    fields.Set(field::kDeadline, static_cast<double>(core.next_deadline().time_since_epoch().count()) / 1e6);
   }
-  for (const auto& [peer, progress] : core.progress()) {
-    fields["progress"][peer] = {progress.next().value, progress.match().value};
-  }
-  if (std::exchange(of(node).core, fields) != fields) Add("core", fields);
+  field::Json peers;
+  for (const auto& [peer, progress] : core.progress()) peers[peer] = {progress.next().value, progress.match().value};
+  if (!peers.empty()) fields.Set(field::kProgress, peers);
+  if (std::exchange(of(node).core, fields) != fields) Add(EventType::kCore, fields);
 }
 
 void Trace::OnStep(int node, const RaftCore& core) {
   if (!ended_) summary_.highest_term = std::max(summary_.highest_term, core.term().value);
   if (std::exchange(of(node).term, core.term()) != core.term()) {
-    Add("term", {{"node", id(node)}, {"term", core.term().value}});
+    Add(EventType::kTerm, {{field::kNode, id(node)}, {field::kTerm, core.term().value}});
   }
   NoteLog(node, core.log());
   NoteConfiguration(node, core);
@@ -257,27 +282,35 @@ Entries Trace::CompleteLog(int node, Entries tail) const {
 }
 
 void Trace::OnSnapshotTaken(int node, LogPosition at) {
-  Add("snapshot", {{"node", id(node)}, {"what", "taken"}, {"index", at.index.value}, {"term", at.term.value}});
+  Add(EventType::kSnapshot, {{field::kNode, id(node)},
+                             {field::kWhat, "taken"},
+                             {field::kIndex, at.index.value},
+                             {field::kTerm, at.term.value}});
 }
 
 void Trace::OnCorruption(int node, const Corruption& corruption) {
-  Add("repair", {{"node", id(node)},
-                 {"what", "found"},
-                 {"place", corruption.place == Corruption::Place::kState ? "memory" : "disk"},
-                 {"text", std::string(corruption.why.message())}});
+  Add(EventType::kRepair, {{field::kNode, id(node)},
+                           {field::kWhat, "found"},
+                           {field::kPlace, corruption.place == Corruption::Place::kState ? "memory" : "disk"},
+                           {field::kText, std::string(corruption.why.message())}});
 }
 
 void Trace::OnRepair(int node, const RepairEvent& event) {
   using Phase = RepairEvent::Phase;
   if (event.what == Phase::kFetched) return;
   const char* what = event.what == Phase::kBegun ? "found" : event.what == Phase::kWaits ? "waits" : "done";
-  Add("repair", {{"node", id(node)}, {"what", what}, {"place", "disk"}, {"text", event.text}});
+  Add(EventType::kRepair,
+      {{field::kNode, id(node)}, {field::kWhat, what}, {field::kPlace, "disk"}, {field::kText, event.text}});
 }
 
 void Trace::OnFault(uint64_t number, const std::string& what) {
-  Fields fields = {{"what", what}};
-  if (number > 0) fields["number"] = number;
-  Add("fault", fields);
+  Fields fields = {{field::kWhat, what}};
+  if (number > 0) fields.Set(field::kNumber, number);
+  Add(EventType::kFault, fields);
+}
+
+void Trace::OnFaultEnded(const std::string& what) {
+  Add(EventType::kFault, {{field::kWhat, what}, {field::kEnds, true}});
 }
 
 void Trace::NoteLinks(SimCluster& cluster) {
@@ -287,21 +320,21 @@ void Trace::NoteLinks(SimCluster& cluster) {
     for (const Rule& rule : cluster.rules(node).List())
       ruled_out.emplace(rule.from_node.value_or(""), rule.to_node.value_or(""));
   }
-  Fields cut = Fields::array();
+  std::vector<std::pair<NodeId, NodeId>> cut;
   for (int from = 0; from < cluster.size(); ++from) {
     for (int to = 0; to < cluster.size(); ++to) {
       if (cluster.link(from, to).cut || ruled_out.contains({cluster.id(from), cluster.id(to)}))
-        cut.push_back(Fields::array({cluster.id(from), cluster.id(to)}));
+        cut.emplace_back(cluster.id(from), cluster.id(to));
     }
   }
-  if (std::exchange(cut_links_, cut) != cut) Add("links", {{"cut", cut}});
+  if (std::exchange(cut_links_, cut) != cut) Add(EventType::kLinks, {{field::kCut, cut}});
 }
 
 void Trace::OnDisk(int node, SimDisk::Seen what, uint64_t bytes) {
   const char* name = what == SimDisk::Seen::kSynced       ? "synced"
                      : what == SimDisk::Seen::kSyncFailed ? "sync_failed"
                                                           : "found_unsynced";
-  Add("disk", {{"node", id(node)}, {"what", name}, {"bytes", bytes}});
+  Add(EventType::kDisk, {{field::kNode, id(node)}, {field::kWhat, name}, {field::kBytes, bytes}});
 }
 
 }  // namespace raftly

@@ -10,18 +10,21 @@
 //   links      cut: all links that are cut now, each as [from, to]
 //   health     nodes: all nodes that now belong to a majority of healthy, connected nodes
 //   process    node, what: started, killed, power_lost, paused, resumed, refused_to_start, aborted, lost_directory; why
+//              cause: shutdown, disk_full, disk_error, corrupt_data
 //   recovered  node, term, voted_for, base, entries, torn_bytes: what a node found on its disk when it started
-//   sent       n: the message's number, from, to, kind, fields of the message; answers: the number of the request
+//   sent       n: the message's number, from, to, kind, fields of the message; answers: the number of the request.
+//              In an error reply, why; down: the sender is down; rejection: why the sender cannot vote
 //   arrived    n
 //   lost       n, why: cut, chance, dropped, down
-//   role       node, role, term, why
+//   role       node, role, term, reason, why
 //   term       node, term: the node has adopted this term
-//   transfer   node, to, why: the leader starts a leadership transfer
+//   transfer   node, to, reason, why: the leader starts a leadership transfer
 //   leader     node, leader, term: the node follows this leader
 //   campaign   node, role, term
 //   vote       node, for, term
-//   no_vote    node, for, term, pre_vote, why
-//   log        node, entries: appended entries, each as [index, term, command]
+//   no_vote    node, for, term, pre_vote, rejection, why
+//   log        node, entries: appended entries, each as [index, term, command]. An entry that is not a client's
+//              write continues with its kind: no_op, clock, members, joint_members; the last two with their voters.
 //   cut        node, from, entries, leader: the node truncated its log
 //   base       node, index, term: the log now starts after this entry: it was compacted or replaced by a snapshot
 //   durable    node, index, term, voted_for: how much of its log, and which term and vote, the node has synced
@@ -37,14 +40,16 @@
 //   change     action, node, outcome, index, term, why: the response to a requested membership change
 //   note       node, text: any other event of a node
 //   call       op: the operation's number, client, attempt, node (absent if the client found no leader), do, key,
-//              value, text; if_version: the condition of a write
+//              value, text; if_version: the condition of a write; lease
 //   answer     op, outcome: ok, refused (no effect), rejected (a condition failed), unknown; text, value, index, term,
-//              why; retry: another attempt follows. An answer belongs to the latest call of its operation.
-//              For random clients, by: the node that received the last attempt; version: of the key
-//   fault      number, what: a random fault; without number: details or the end of a fault
-//   finding    checker, text: a checker reported a violation
+//              why; down: the node is down; retry: another attempt follows. An answer belongs to the latest call of its
+//              operation. For random clients, by: the node that received the last attempt; version: of the key
+//   fault      number, what: a random fault; without number: details, or the end of a fault (ends)
+//   finding    checker, property, text: a checker reported a violation
 //   adapter    the first event if the nodes run another Raft library (lab/adapter), whose reasons and disks are unknown
 //   closing    the experiment's time is over: all faults are healed, and all keys are read again
+//
+// `why` and `text` are for people. Programs decide by the other fields.
 //
 // If two experiments are equal up to some time, their events up to that time are equal, byte for byte.
 #pragma once
@@ -53,7 +58,7 @@
 #include <map>
 #include <optional>
 #include <string>
-#include <string_view>
+#include <utility>
 #include <vector>
 
 #include "chaos/env/sim_scheduler.h"
@@ -91,14 +96,14 @@ struct TraceSummary {
 // Records the events that all applications have. A derived class adds applied entries, loaded snapshots and clients.
 class Trace : public SimObserver {
  public:
-  using Fields = nlohmann::ordered_json;
+  using Fields = TraceFields;
 
   Trace(std::vector<NodeId> nodes, DescribeCommand describe)
       : describe_(std::move(describe)), ids_(std::move(nodes)), nodes_(ids_.size()) {}
 
   // Adds an event and returns its position. Once the trace has reached kMaxTraceBytes, events are dropped, and full()
-  // returns true.
-  size_t Add(std::string_view what, const Fields& fields);
+  // returns true. Requires: the schema of `type` lists all of `fields`.
+  size_t Add(EventType type, const Fields& fields);
   size_t size() const { return size_; }
   bool full() const { return full_; }
   const std::string& events() const { return events_; }
@@ -114,7 +119,7 @@ class Trace : public SimObserver {
   void OnSent(const Message& message) override;
   void OnArrived(uint64_t number) override;
   void OnLost(uint64_t number, Lost why) override;
-  void OnProcess(int node, Process what, const std::string& why) override;
+  void OnProcess(int node, Process what, Cause cause, const std::string& why) override;
   void OnRecovered(int node, const Wal::OpenResult& opened) override;
   void OnCoreEvent(int node, const CoreEvent& event) override;
   void OnStep(int node, const RaftCore& core) override;
@@ -123,6 +128,7 @@ class Trace : public SimObserver {
   void OnRepair(int node, const RepairEvent& event) override;
   void OnDisk(int node, SimDisk::Seen what, uint64_t bytes) override;
   void OnFault(uint64_t number, const std::string& what) override;
+  void OnFaultEnded(const std::string& what) override;
 
  protected:
   void UseClockOf(const SimScheduler& scheduler) { scheduler_ = &scheduler; }
@@ -167,7 +173,7 @@ class Trace : public SimObserver {
   std::string events_;
   TraceEvents notable_events_;
   std::map<LogPosition, KnownEntry> entries_;  // every entry that was ever in a log
-  Fields cut_links_ = Fields::array();
+  std::vector<std::pair<NodeId, NodeId>> cut_links_;
   size_t size_ = 0;
   uint64_t step_ = 0;
   std::optional<uint64_t> scheduler_events_;  // the scheduler's events plus its time when the current step began

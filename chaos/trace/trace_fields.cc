@@ -1,109 +1,115 @@
 #include "chaos/trace/trace_fields.h"
 
 #include "absl/strings/str_cat.h"
+#include "raft/state/errors.h"
 #include "raft/storage/members.h"
 
 namespace raftly {
 namespace {
 
-using Fields = nlohmann::ordered_json;
-
-std::string CommandOf(const Entry& entry, const DescribeCommand& describe) {
-  if (entry.type != EntryType::kConfig)
-    return entry.data.view().empty() ? "a no-op" : Abbreviated(describe(entry.data.view()));
-  const auto members = DecodeConfiguration(entry);
-  return members ? absl::StrCat("members ", ToString(*members)) : "the configuration";
+nlohmann::ordered_json JsonOfEntry(const Entry& entry, const DescribeCommand& describe) {
+  const uint64_t index = entry.index.value, term = entry.term.value;
+  if (entry.type == EntryType::kConfig) {
+    const auto members = DecodeConfiguration(entry);
+    if (!members) return {index, term, "the configuration", EntryKind::kMembers};
+    return {index, term, absl::StrCat("members ", ToString(*members)),
+            members->joint() ? EntryKind::kJointMembers : EntryKind::kMembers, members->voters};
+  }
+  if (entry.data.view().empty()) return {index, term, "a no-op", EntryKind::kNoOp};
+  const auto [text, kind] = describe(entry.data.view());
+  if (kind == EntryKind::kWrite) return {index, term, Abbreviated(text)};
+  return {index, term, Abbreviated(text), kind};
 }
 
 // A visitor that describes a Raft message by filling in the JSON fields of a trace event.
 struct Content {
-  Fields& fields;
+  TraceFields& fields;
   const DescribeCommand& describe;
 
   void operator()(const VoteRequest& m) const {
-    fields["kind"] = m.pre_vote ? "pre_vote" : "vote";
-    if (m.leadership_transfer) fields["leadership_transfer"] = true;
-    fields["term"] = m.term.value;
-    fields["last"] = {m.last_log.index.value, m.last_log.term.value};
+    fields.Set(field::kKind, m.pre_vote ? "pre_vote" : "vote");
+    if (m.leadership_transfer) fields.Set(field::kLeadershipTransfer, true);
+    fields.Set(field::kTerm, m.term.value);
+    fields.Set(field::kLast, {m.last_log.index.value, m.last_log.term.value});
   }
   // A trace shows the messages as they are on the wire.
   void operator()(const Inquiry&) const { (*this)(VoteRequest{.pre_vote = true}); }
   void operator()(const AppendRequest& m) const {
-    fields["kind"] = m.entries.empty() ? "heartbeat" : "append";
-    fields["term"] = m.term.value;
-    fields["prev"] = {m.prev.index.value, m.prev.term.value};
-    if (!m.entries.empty()) fields["entries"] = ListOf(m.entries, describe);
-    fields["commit"] = m.commit.value;
+    fields.Set(field::kKind, m.entries.empty() ? "heartbeat" : "append");
+    fields.Set(field::kTerm, m.term.value);
+    fields.Set(field::kPrev, {m.prev.index.value, m.prev.term.value});
+    if (!m.entries.empty()) fields.Set(field::kEntries, ListOf(m.entries, describe));
+    fields.Set(field::kCommit, m.commit.value);
   }
   void operator()(const InstallSnapshotRequest& m) const {
-    fields["kind"] = "snapshot";
-    fields["term"] = m.term.value;
-    fields["last"] = {m.last_included.index.value, m.last_included.term.value};
-    fields["offset"] = m.offset;
-    fields["bytes"] = m.data.size();
-    fields["size"] = m.size;
+    fields.Set(field::kKind, "snapshot");
+    fields.Set(field::kTerm, m.term.value);
+    fields.Set(field::kLast, {m.last_included.index.value, m.last_included.term.value});
+    fields.Set(field::kOffset, m.offset);
+    fields.Set(field::kBytes, m.data.size());
+    fields.Set(field::kSize, m.size);
   }
   void operator()(const ReadIndexRequest& m) const {
-    fields["kind"] = "read_index";
-    fields["term"] = m.term.value;
+    fields.Set(field::kKind, "read_index");
+    fields.Set(field::kTerm, m.term.value);
   }
   void operator()(const TimeoutNowRequest& m) const {
-    fields["kind"] = "timeout_now";
-    fields["term"] = m.term.value;
+    fields.Set(field::kKind, "timeout_now");
+    fields.Set(field::kTerm, m.term.value);
   }
   void operator()(const FetchEntriesRequest& m) const {
-    fields["kind"] = "fetch_entries";
-    fields["first"] = m.first.value;
-    fields["proof"] = {m.anchor.index.value, m.anchor.term.value};
+    fields.Set(field::kKind, "fetch_entries");
+    fields.Set(field::kFirst, m.first.value);
+    fields.Set(field::kProof, {m.anchor.index.value, m.anchor.term.value});
   }
   void operator()(const FetchSnapshotRequest& m) const {
-    fields["kind"] = "fetch_snapshot";
-    fields["offset"] = m.offset;
+    fields.Set(field::kKind, "fetch_snapshot");
+    fields.Set(field::kOffset, m.offset);
   }
   void operator()(const ForwardRequest& m) const {
-    fields["kind"] = "forward";
-    fields["commands"] = m.commands.size();
+    fields.Set(field::kKind, "forward");
+    fields.Set(field::kCommands, m.commands.size());
   }
-  void operator()(const JoinRequest&) const { fields["kind"] = "join"; }
-  void operator()(const JoinReply& m) const { fields["kind"] = m.refusal.empty() ? "joined" : "not_joined"; }
+  void operator()(const JoinRequest&) const { fields.Set(field::kKind, "join"); }
+  void operator()(const JoinReply& m) const { fields.Set(field::kKind, m.refusal.empty() ? "joined" : "not_joined"); }
   void operator()(const VoteReply& m) const {
-    fields["kind"] = m.granted ? "granted" : "not_granted";
-    fields["term"] = m.term.value;
+    fields.Set(field::kKind, m.granted ? "granted" : "not_granted");
+    fields.Set(field::kTerm, m.term.value);
   }
   void operator()(const AppendReply& m) const {
-    fields["kind"] = m.success ? "appended" : "mismatch";
-    fields["term"] = m.term.value;
-    if (!m.success && m.conflict_index) fields["conflict"] = {m.conflict_index.value, m.conflict_term.value};
+    fields.Set(field::kKind, m.success ? "appended" : "mismatch");
+    fields.Set(field::kTerm, m.term.value);
+    if (!m.success && m.conflict_index) fields.Set(field::kConflict, {m.conflict_index.value, m.conflict_term.value});
   }
   void operator()(const InstallSnapshotReply& m) const {
-    fields["kind"] = m.installed ? "installed" : "received";
-    fields["term"] = m.term.value;
-    fields["offset"] = m.offset;
+    fields.Set(field::kKind, m.installed ? "installed" : "received");
+    fields.Set(field::kTerm, m.term.value);
+    fields.Set(field::kOffset, m.offset);
   }
   void operator()(const ReadIndexReply& m) const {
-    fields["kind"] = m.commit ? "readable" : "not_leader";
-    fields["term"] = m.term.value;
-    if (m.commit) fields["commit"] = m.commit->value;
+    fields.Set(field::kKind, m.commit ? "readable" : "not_leader");
+    fields.Set(field::kTerm, m.term.value);
+    if (m.commit) fields.Set(field::kCommit, m.commit->value);
   }
   void operator()(const TimeoutNowReply& m) const {
-    fields["kind"] = m.campaigns ? "campaigns" : "cannot_campaign";
-    fields["term"] = m.term.value;
+    fields.Set(field::kKind, m.campaigns ? "campaigns" : "cannot_campaign");
+    fields.Set(field::kTerm, m.term.value);
   }
   void operator()(const FetchEntriesReply& m) const {
-    fields["kind"] = "entries";
-    fields["term"] = m.term.value;
-    if (!m.entries.empty()) fields["entries"] = ListOf(m.entries, describe);
+    fields.Set(field::kKind, "entries");
+    fields.Set(field::kTerm, m.term.value);
+    if (!m.entries.empty()) fields.Set(field::kEntries, ListOf(m.entries, describe));
   }
   void operator()(const FetchSnapshotReply& m) const {
-    fields["kind"] = "snapshot_chunk";
-    fields["term"] = m.term.value;
-    fields["last"] = {m.last_included.index.value, m.last_included.term.value};
-    fields["bytes"] = m.data.size();
+    fields.Set(field::kKind, "snapshot_chunk");
+    fields.Set(field::kTerm, m.term.value);
+    fields.Set(field::kLast, {m.last_included.index.value, m.last_included.term.value});
+    fields.Set(field::kBytes, m.data.size());
   }
   void operator()(const ForwardReply& m) const {
-    fields["kind"] = "forwarded";
-    fields["term"] = m.term.value;
-    fields["commands"] = m.results.size();
+    fields.Set(field::kKind, "forwarded");
+    fields.Set(field::kTerm, m.term.value);
+    fields.Set(field::kCommands, m.results.size());
   }
 };
 
@@ -114,22 +120,22 @@ std::string Abbreviated(const std::string& text) {
   return text.size() <= kMaxBytes ? text : absl::StrCat(text.substr(0, kMaxBytes), "... (", text.size(), " bytes)");
 }
 
-Fields ListOf(const Entries& entries, const DescribeCommand& describe) {
-  Fields list = Fields::array();
-  for (const Entry& entry : entries) {
-    list.push_back({entry.index.value, entry.term.value, CommandOf(entry, describe)});
-  }
+nlohmann::ordered_json ListOf(const Entries& entries, const DescribeCommand& describe) {
+  auto list = nlohmann::ordered_json::array();
+  for (const Entry& entry : entries) list.push_back(JsonOfEntry(entry, describe));
   return list;
 }
 
-void AddContent(Fields& fields, const SimObserver::Message& message, const DescribeCommand& describe) {
+void AddContent(TraceFields& fields, const SimObserver::Message& message, const DescribeCommand& describe) {
   if (const auto* request = std::get_if<Request>(&message.content)) {
     std::visit(Content{fields, describe}, *request);
   } else if (const auto& reply = std::get<absl::StatusOr<Reply>>(message.content); reply.ok()) {
     std::visit(Content{fields, describe}, *reply);
   } else {
-    fields["kind"] = "refused";
-    fields["why"] = std::string(reply.status().message());
+    fields.Set(field::kKind, "refused");
+    fields.Set(field::kWhy, std::string(reply.status().message()));
+    if (message.sender_is_down) fields.Set(field::kDown, true);
+    if (IsNewDirectory(reply.status())) fields.Set(field::kRejection, VoteRejection::kNoVotingRight);
   }
 }
 

@@ -6,18 +6,23 @@
 #include <string_view>
 
 #include "chaos/sim/sim_observer.h"
+#include "chaos/trace/trace_event.h"
 #include "nlohmann/json.hpp"
 
 namespace raftly {
 
-// Returns the text with which a trace shows a command of the application.
-using DescribeCommand = std::function<std::string(std::string_view command)>;
+// How a trace shows a command of the application.
+struct CommandDescription {
+  std::string text;
+  EntryKind kind = EntryKind::kWrite;
+};
+using DescribeCommand = std::function<CommandDescription(std::string_view command)>;
 
 // Truncates long text. The large values that random clients write would otherwise make up most of a trace.
 std::string Abbreviated(const std::string& text);
-// Returns each entry as [index, term, command].
+// Returns each entry as chaos/trace/trace.h describes it for the event "log".
 nlohmann::ordered_json ListOf(const Entries& entries, const DescribeCommand& describe);
 // Adds the message's `kind` and the fields of that kind.
-void AddContent(nlohmann::ordered_json& fields, const SimObserver::Message& message, const DescribeCommand& describe);
+void AddContent(TraceFields& fields, const SimObserver::Message& message, const DescribeCommand& describe);
 
 }  // namespace raftly

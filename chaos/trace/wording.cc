@@ -18,20 +18,13 @@ std::string Shortened(const std::string& text) {
   return text.size() <= kMaxBytes ? text : text.substr(0, kMaxBytes - 3) + "...";
 }
 
-bool IsClientCommand(const std::string& command) {
-  return command != "a no-op" && command != "the configuration" && !command.starts_with("members ") &&
-         !command.starts_with("clock +");
-}
-
 std::string AsSentence(std::string clause) {
   const bool begins_with_node = clause.size() > 1 && absl::ascii_isdigit(static_cast<unsigned char>(clause[1]));
   if (!clause.empty() && !begins_with_node) clause[0] = absl::ascii_toupper(static_cast<unsigned char>(clause[0]));
   return clause + ".";
 }
 
-std::string EntryLabel(const std::string& command) {
-  if (command == "a no-op") return "";
-  if (!IsClientCommand(command)) return command.starts_with("clock +") ? "clock" : "members";
+std::string WriteLabel(const std::string& command) {
   for (const std::string verb : {"put ", "append ", "add "}) {
     if (!command.starts_with(verb) || command.find('=') == command.npos) continue;
     std::string label = command.substr(verb.size(), command.find(" if @") - verb.size());

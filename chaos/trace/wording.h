@@ -12,10 +12,8 @@ std::string JoinWithAnd(const std::vector<std::string>& words);
 std::string Shortened(const std::string& text);
 // Adds a capital letter and a full stop. The name of a node, such as "n1", keeps its small letter.
 std::string AsSentence(std::string clause);
-// Whether `command`, the text of a log entry in a trace, is a client's write and not an entry of Raft itself.
-bool IsClientCommand(const std::string& command);
-// Returns the short name of a log entry, such as "k=v" for the command "put k=v". The name of a no-op is empty.
-std::string EntryLabel(const std::string& command);
+// Returns the short name of a client's write, such as "k=v" for the command "put k=v".
+std::string WriteLabel(const std::string& command);
 
 // A list of sentences. Sentences that differ only in their subject are merged.
 //

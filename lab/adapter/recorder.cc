@@ -13,11 +13,12 @@ std::string CommandText(CommandId command) {
   return command == kNoCommand ? "a no-op" : absl::StrCat("put x=", command);
 }
 
-Trace::Fields EntriesAfter(const WholeLog& log, size_t index) {
-  Trace::Fields entries = Trace::Fields::array();
+field::Json EntriesAfter(const WholeLog& log, size_t index) {
+  auto entries = field::Json::array();
   for (; index < log.size(); ++index) {
     const ReportedEntry entry = log[index].value_or(ReportedEntry());
     entries.push_back({index + 1, entry.term, CommandText(entry.command)});
+    if (entry.command == kNoCommand) entries.back().push_back(EntryKind::kNoOp);
   }
   return entries;
 }
@@ -29,17 +30,17 @@ RunRecorder::RunRecorder(const Experiment& experiment, const Greeting& greeting)
   for (const NodeId& id : IdsOf(experiment)) nodes_.push_back({id});
   histories_.resize(nodes_.size());
   UseClockOf(clock_);
-  Add("adapter", {});
+  Add(EventType::kAdapter, {});
 }
 
 void RunRecorder::OnStart(size_t node) {
-  Add("process", {{"node", nodes_[node].id}, {"what", "started"}});
+  Add(EventType::kProcess, {{field::kNode, nodes_[node].id}, {field::kWhat, "started"}});
   nodes_[node].commit = nodes_[node].applied = histories_[node].traced_commit = 0;
   starting_ = node;
 }
 
 void RunRecorder::OnCrash(size_t node) {
-  Add("process", {{"node", nodes_[node].id}, {"what", "killed"}});
+  Add(EventType::kProcess, {{field::kNode, nodes_[node].id}, {field::kWhat, "killed"}});
   nodes_[node].role = Role::kFollower;
   for (auto& [command, write] : writes_) {
     if (write.node == node) write.node.reset();
@@ -48,15 +49,15 @@ void RunRecorder::OnCrash(size_t node) {
 
 void RunRecorder::OnPropose(size_t node, CommandId command) {
   const uint64_t number = writes_.size() + 1;
-  const Fields call = {{"op", number},
-                       {"client", number},
-                       {"attempt", 1},
-                       {"node", nodes_[node].id},
-                       {"do", "put"},
-                       {"key", "x"},
-                       {"value", absl::StrCat(command)},
-                       {"text", CommandText(command)}};
-  writes_[command] = {number, Add("call", call), node};
+  const Fields call = {{field::kOp, number},
+                       {field::kClient, static_cast<int>(number)},
+                       {field::kAttempt, 1},
+                       {field::kNode, nodes_[node].id},
+                       {field::kDo, "put"},
+                       {field::kKey, "x"},
+                       {field::kValue, absl::StrCat(command)},
+                       {field::kText, CommandText(command)}};
+  writes_[command] = {number, Add(EventType::kCall, call), node};
 }
 
 std::optional<size_t> RunRecorder::leader() const {
@@ -166,11 +167,11 @@ void RunRecorder::RecordRecovery(const Reports::State& state) {
   if (greeting_.reports_vote || state.term != node.term) node.vote = state.vote;
   node.term = state.term;
   if (greeting_.reports_vote) checker_.OnVote(node, true);
-  Add("recovered", {{"node", node.id},
-                    {"term", node.term},
-                    {"voted_for", node.vote},
-                    {"base", {0, 0}},
-                    {"entries", EntriesAfter(node.log, 0)}});
+  Add(EventType::kRecovered, {{field::kNode, node.id},
+                              {field::kTerm, node.term},
+                              {field::kVotedFor, node.vote},
+                              {field::kBase, {0, 0}},
+                              {field::kEntries, EntriesAfter(node.log, 0)}});
   histories_[state.node].traced_log = node.log;
   starting_.reset();
 }
@@ -180,23 +181,26 @@ void RunRecorder::RecordState(const Reports::State& state, Changes& changes) {
   const bool new_term = std::exchange(node.term, state.term) != state.term;
   if (new_term) {
     node.vote.clear();
-    Add("term", {{"node", node.id}, {"term", node.term}});
+    Add(EventType::kTerm, {{field::kNode, node.id}, {field::kTerm, node.term}});
   }
   // Some libraries call a node a candidate while it only asks for pre-votes.
   const bool pre_votes = state.role == Role::kCandidate && !new_term && node.role != Role::kCandidate;
   const Role role = pre_votes ? Role::kFollower : state.role;
   if (std::exchange(node.role, role) != role || (new_term && role != Role::kFollower)) {
-    Fields fields = {{"node", node.id}, {"role", std::string(ToString(role))}, {"term", node.term}};
-    if (role == Role::kCandidate) Add("campaign", fields);
-    if (new_term && role == Role::kFollower) fields["why"] = std::string(ToString(RoleReason::kHigherTerm));
-    Add("role", fields);
+    Fields fields = {{field::kNode, node.id}, {field::kRole, std::string(ToString(role))}, {field::kTerm, node.term}};
+    if (role == Role::kCandidate) Add(EventType::kCampaign, fields);
+    if (new_term && role == Role::kFollower) {
+      fields.Set(field::kWhy, std::string(ToString(RoleReason::kHigherTerm)));
+      fields.Set(field::kReason, RoleReason::kHigherTerm);
+    }
+    Add(EventType::kRole, fields);
     if (role == Role::kCandidate) node.vote = node.id;
     if (role == Role::kLeader) checker_.OnElected(node);
     changes.elected = role == Role::kLeader;
   }
   if (greeting_.reports_vote) {
     if (std::exchange(node.vote, state.vote) != state.vote && !node.vote.empty()) {
-      Add("vote", {{"node", node.id}, {"for", node.vote}, {"term", node.term}});
+      Add(EventType::kVote, {{field::kNode, node.id}, {field::kFor, node.vote}, {field::kTerm, node.term}});
     }
     checker_.OnVote(node, false);
   }
@@ -206,19 +210,24 @@ void RunRecorder::RecordState(const Reports::State& state, Changes& changes) {
 void RunRecorder::RecordLog(size_t index_of_node, const Changes& changes) {
   const ReportedNode& node = nodes_[index_of_node];
   for (const uint64_t index : changes.installed) {
-    Add("snapshot", {{"node", node.id},
-                     {"what", "installed"},
-                     {"index", index},
-                     {"term", node.At(index).value_or(ReportedEntry()).term}});
+    Add(EventType::kSnapshot, {{field::kNode, node.id},
+                               {field::kWhat, "installed"},
+                               {field::kIndex, index},
+                               {field::kTerm, node.At(index).value_or(ReportedEntry()).term}});
   }
   if (!changes.log) return;
   WholeLog& traced = histories_[index_of_node].traced_log;
   const auto same = static_cast<size_t>(std::ranges::mismatch(traced, node.log).in1 - traced.begin());
-  if (same < traced.size()) Add("cut", {{"node", node.id}, {"from", same + 1}, {"entries", traced.size() - same}});
+  if (same < traced.size())
+    Add(EventType::kCut,
+        {{field::kNode, node.id}, {field::kFromIndex, same + 1}, {field::kEntryCount, traced.size() - same}});
   if (same < node.log.size()) {
-    Add("log", {{"node", node.id}, {"entries", EntriesAfter(node.log, same)}});
+    Add(EventType::kLog, {{field::kNode, node.id}, {field::kEntries, EntriesAfter(node.log, same)}});
     // An adapter reports only entries that would survive a crash.
-    Add("durable", {{"node", node.id}, {"index", node.log.size()}, {"term", node.term}, {"voted_for", node.vote}});
+    Add(EventType::kDurable, {{field::kNode, node.id},
+                              {field::kIndex, node.log.size()},
+                              {field::kTerm, node.term},
+                              {field::kVotedFor, node.vote}});
   }
   for (uint64_t index = same + 1; index <= node.log.size(); ++index) checker_.OnAppended(node, index);
   traced = node.log;
@@ -234,30 +243,34 @@ void RunRecorder::RecordCommit(size_t index_of_node, const Changes& changes) {
   checker_.OnCommitted(node, std::max(node.applied, leads ? node.commit : 0));
   uint64_t& traced = histories_[index_of_node].traced_commit;
   if (const uint64_t commit = std::max(node.commit, node.applied); commit > traced) {
-    Add("commit", {{"node", node.id}, {"index", traced = commit}});
+    Add(EventType::kCommit, {{field::kNode, node.id}, {field::kIndex, traced = commit}});
   }
 }
 
 void RunRecorder::RecordApply(const Reports::Apply& apply) {
   const ReportedNode& node = nodes_[apply.node];
   const std::optional<ReportedEntry> entry = node.At(apply.index);
-  Fields fields = {{"node", node.id}, {"index", apply.index}, {"term", entry ? entry->term : 0}};
+  Fields fields = {{field::kNode, node.id}, {field::kIndex, apply.index}, {field::kTerm, entry ? entry->term : 0}};
   if (apply.snapshot) {
-    fields["state"] = Fields::object();
-    if (!apply.snapshot->empty()) fields["state"]["x"] = absl::StrCat(apply.snapshot->back());
+    auto state = field::Json::object();
+    if (!apply.snapshot->empty()) state["x"] = absl::StrCat(apply.snapshot->back());
+    fields.Set(field::kState, state);
   } else if (apply.command != kNoCommand) {
-    fields["key"] = "x";
-    fields["value"] = absl::StrCat(apply.command);
+    fields.Set(field::kKey, "x");
+    fields.Set(field::kValue, absl::StrCat(apply.command));
   }
-  Add(apply.snapshot ? "loaded" : "apply", fields);
+  Add(apply.snapshot ? EventType::kLoaded : EventType::kApply, fields);
   const auto write = writes_.find(apply.command);
   if (write == writes_.end() || write->second.node != apply.node) return;
   write->second.node.reset();
   ++confirmed_;
   checker_.OnConfirmed(apply.command);
-  Fields answer = {{"op", write->second.number}, {"outcome", "ok"}, {"text", "OK"}};
-  if (entry) answer.update({{"index", apply.index}, {"term", entry->term}});
-  Add("answer", answer);
+  Fields answer = {{field::kOp, write->second.number}, {field::kOutcome, "ok"}, {field::kText, "OK"}};
+  if (entry) {
+    answer.Set(field::kIndex, apply.index);
+    answer.Set(field::kTerm, entry->term);
+  }
+  Add(EventType::kAnswer, answer);
 }
 
 LabResult RunRecorder::Finish() {
@@ -270,7 +283,8 @@ LabResult RunRecorder::Finish() {
     if (!broken || broken->rule != rule) continue;
     finding.text = finding.headline = broken->text;
     if (writes_.contains(broken->command)) finding.events.push_back(writes_[broken->command].call);
-    finding.events.push_back(Add("finding", {{"checker", guarantee.name}, {"text", broken->text}}));
+    finding.events.push_back(
+        Add(EventType::kFinding, {{field::kChecker, guarantee.name}, {field::kText, broken->text}}));
   }
   result.trace = TraceDocument(experiment_, *this, result);
   result.events = notable_events();

@@ -17,7 +17,6 @@ namespace raftly::foreign {
 namespace {
 
 using namespace std::chrono_literals;
-using Fields = Trace::Fields;
 
 // The final phase, in election times after the end of the script.
 constexpr int kTimeBetweenFinalWrites = 2;
@@ -51,8 +50,9 @@ class ScriptRun {
             .Number("snapshot_every", script_.snapshot_every));
     StartNodes();
     if (script_.late_percent > 0) {
-      recorder_.Add("fault", {{"what", absl::StrCat("the network delays ", script_.late_percent,
-                                                    "% of all messages by up to ", script_.late_by / 1ms, " ms")}});
+      recorder_.Add(EventType::kFault,
+                    {{field::kWhat, absl::StrCat("the network delays ", script_.late_percent,
+                                                 "% of all messages by up to ", script_.late_by / 1ms, " ms")}});
     }
     for (size_t i = 0; i < experiment_.actions.size(); ++i) At(experiment_.actions[i].at, [this, i] { Perform(i); });
     if (until == RunUntil::kRecovered) At(experiment_.duration, [this] { HealEverything(); });
@@ -118,7 +118,10 @@ class ScriptRun {
     if (adapter_.greeting().connections) arrival = link.last_arrival = std::max(arrival, link.last_arrival);
     if (healed_) link.last_message = absl::StrCat("\"", message.text, "\" at ", recorder_.now() / 1ms, " ms");
     const uint64_t number = ++sent_;
-    recorder_.Add("sent", {{"n", number}, {"from", ids_[link.from]}, {"to", ids_[link.to]}, {"kind", message.text}});
+    recorder_.Add(EventType::kSent, {{field::kN, number},
+                                     {field::kFrom, ids_[link.from]},
+                                     {field::kTo, ids_[link.to]},
+                                     {field::kKind, message.text}});
     At(arrival, [this, &link, number, id = message.id, was_open = IsOpen(link), connection = link.connection] {
       in_flight_.erase(id);
       if (was_open && IsOpen(link) && connection == link.connection) {
@@ -155,7 +158,7 @@ class ScriptRun {
   void Perform(size_t number) {
     const Action& action = experiment_.actions[number];
     std::set<size_t> targets;
-    Fields names = Fields::array();
+    std::vector<NodeId> names;
     for (const std::string& name : action.node.empty() ? action.nodes : std::vector{action.node}) {
       const std::optional<size_t> node =
           name == "leader" ? recorder_.leader() : static_cast<size_t>(std::ranges::find(ids_, name) - ids_.begin());
@@ -166,7 +169,8 @@ class ScriptRun {
     const bool needs_process = action.what == Action::Type::kPut || action.what == Action::Type::kCrash;
     if (needs_process && !running_[*targets.begin()]) return;
     if (action.what == Action::Type::kHeal && std::ranges::none_of(links_, &Link::cut)) return;
-    recorder_.Add("action", {{"action", number}, {"do", std::string(NameOf(action.what))}, {"nodes", names}});
+    recorder_.Add(EventType::kAction,
+                  {{field::kAction, number}, {field::kDo, std::string(NameOf(action.what))}, {field::kNodes, names}});
     switch (action.what) {
       case Action::Type::kPut:
         return Propose(*targets.begin(), *ParseNumber<CommandId>(action.value));
@@ -206,12 +210,12 @@ class ScriptRun {
   }
 
   void CutLinks(const std::function<bool(const Link&)>& is_cut) {
-    Fields cut = Fields::array();
+    std::vector<std::pair<NodeId, NodeId>> cut;
     for (Link& link : links_) {
       link.cut = is_cut(link);
-      if (link.cut) cut.push_back(Fields::array({ids_[link.from], ids_[link.to]}));
+      if (link.cut) cut.emplace_back(ids_[link.from], ids_[link.to]);
     }
-    recorder_.Add("links", {{"cut", cut}});
+    recorder_.Add(EventType::kLinks, {{field::kCut, cut}});
     UpdateConnections();
   }
 
@@ -220,7 +224,7 @@ class ScriptRun {
   void HealEverything() {
     healed_ = true;
     last_scripted_command_ = highest_command_;
-    recorder_.Add("closing", {});
+    recorder_.Add(EventType::kClosing, {});
     CutLinks([](const Link&) { return false; });
     StartNodes();
     At(recorder_.now() + kTimeBetweenFinalWrites * election_, [this] { WriteUntilRecovered(); });

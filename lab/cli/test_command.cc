@@ -181,7 +181,7 @@ class LibraryTest {
   void Tell(const FailedRun& failure, const std::string& name, const std::string& title, const std::string& replay) {
     LabDocument document{.title = title, .checker = failure.verdict().checker, .experiment = failure.script.experiment};
     for (const TraceEvent& event : failure.result.events) {
-      if (event.position == failure.verdict().finding.events.front()) document.focus = event.Number("op");
+      if (event.position == failure.verdict().finding.events.front()) document.focus = event.Get(field::kOp);
     }
     Comparison comparison = CompareRuns(document, [&](const Experiment&, const OnProgress&) { return failure.result; });
     std::vector<std::string> advice = {kAdapterMayBeWrong};

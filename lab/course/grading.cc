@@ -111,8 +111,9 @@ absl::Status AddFaults(const AllowedFaults& allow, const Attempt& attempt, Exper
 bool HasTwoLeadersInOneTerm(const TraceEvents& events) {
   std::map<uint64_t, NodeId> leaders;
   return std::any_of(events.begin(), events.end(), [&](const TraceEvent& event) {
-    if (event.type != "role" || event.Text("role") != ToString(Role::kLeader)) return false;
-    return leaders.try_emplace(event.Number("term"), event.Text("node")).first->second != event.Text("node");
+    if (event.type != EventType::kRole || event.Get(field::kRole) != ToString(Role::kLeader)) return false;
+    return leaders.try_emplace(event.Get(field::kTerm), event.Get(field::kNode)).first->second !=
+           event.Get(field::kNode);
   });
 }
 

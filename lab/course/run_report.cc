@@ -26,23 +26,23 @@ RunFacts CollectFacts(const Experiment& experiment, const TraceEvents& events, u
   RunFacts facts{.cluster = ReplayedCluster(experiment)};
   const TraceEvent* read = nullptr;
   for (const TraceEvent& event : events) {
-    if (event.type == "closing") break;
+    if (event.type == EventType::kClosing) break;
     facts.cluster.Apply(event);
-    const bool is_ok = event.type == "answer" && event.Text("outcome") == "ok";
-    if (event.type == "role" && event.Text("role") == ToString(Role::kLeader)) {
-      facts.leaders.push_back(event.Text("node"));
-    } else if (event.type == "call" && event.Text("do") == "get") {
+    const bool is_ok = event.type == EventType::kAnswer && event.Get(field::kOutcome) == "ok";
+    if (event.type == EventType::kRole && event.Get(field::kRole) == ToString(Role::kLeader)) {
+      facts.leaders.push_back(event.Get(field::kNode));
+    } else if (event.type == EventType::kCall && event.Get(field::kDo) == "get") {
       read = &event;
-      facts.last_read = absl::StrCat("The last read of ", event.Text("key"), " got no value.");
-    } else if (event.type == "call" && event.Number("op") == focus) {
-      facts.write = event.Text("text");
+      facts.last_read = absl::StrCat("The last read of ", event.Get(field::kKey), " got no value.");
+    } else if (event.type == EventType::kCall && event.Get(field::kOp) == focus) {
+      facts.write = event.Get(field::kText);
       ++facts.attempts;
-    } else if (is_ok && read != nullptr && event.Number("op") == read->Number("op")) {
-      const std::string value = event.fields["value"].is_null() ? "not found" : Shortened(event.Text("value"));
-      facts.last_read =
-          absl::StrCat("Asked for ", read->Text("key"), ", ", read->Text("node"), " answered \"", value, "\".");
-    } else if (is_ok && event.Number("op") == focus) {
-      facts.ok = ViewEntry{event.Number("index"), event.Number("term"), facts.write};
+    } else if (is_ok && read != nullptr && event.Get(field::kOp) == read->Get(field::kOp)) {
+      const std::string value = Shortened(event.Find(field::kValue).value_or("not found"));
+      facts.last_read = absl::StrCat("Asked for ", read->Get(field::kKey), ", ", read->Get(field::kNode),
+                                     " answered \"", value, "\".");
+    } else if (is_ok && event.Get(field::kOp) == focus) {
+      facts.ok = ViewEntry{event.Get(field::kIndex), event.Get(field::kTerm), facts.write};
     }
   }
   return facts;
@@ -58,7 +58,7 @@ std::string SentenceAboutLeaders(const RunFacts& facts) {
 }
 
 std::string SentenceAboutWrite(const RunFacts& facts) {
-  const std::string write = absl::StrCat("The write ", EntryLabel(facts.write));
+  const std::string write = absl::StrCat("The write ", WriteLabel(facts.write));
   if (!facts.ok) return absl::StrCat(write, " never got an OK, so nothing was promised.");
   const std::vector<NodeId> holders = facts.cluster.Holders(*facts.ok);
   return absl::StrCat(write, " got an OK", facts.attempts > 1 ? " after it was sent again" : "", ", and ",

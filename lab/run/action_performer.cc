@@ -13,6 +13,21 @@ using namespace std::chrono_literals;
 using Type = Action::Type;
 using Fields = Trace::Fields;
 
+void AddPlan(Fields& fields, const MembershipChangePlan& plan) {
+  if (!plan.learn.empty()) fields.Set(field::kLearn, plan.learn);
+  if (plan.promote) fields.Set(field::kPromote, true);
+  if (!plan.vote.empty()) fields.Set(field::kVote, plan.vote);
+  if (!plan.leave.empty()) fields.Set(field::kLeave, plan.leave);
+  if (!plan.replace.empty()) fields.Set(field::kReplace, plan.replace);
+}
+
+// An event names the arguments of an action as the experiment does.
+void AddArguments(Fields& fields, const Action& action) {
+  const nlohmann::ordered_json given = ToJson(action);
+  const auto copy = [&](auto... keys) { (fields.CopyFrom(given, keys), ...); };
+  copy(field::kKey, field::kOperand, field::kPercent, field::kPpm, field::kMs, field::kFull);
+}
+
 // With these timings, a node's election timer runs out as soon as it has started.
 constexpr Timings kInstantTimeout{.election_timeout = 2ns, .heartbeat = 1ns};
 
@@ -61,24 +76,22 @@ void ActionPerformer::Perform(size_t number) {
   const Action& action = experiment_.actions[number];
   const auto nodes = Resolve(action.nodes, {action.node, action.from, action.to});
   const auto plan = PlanMembershipChange(action);
-  Fields fields = {{"action", number}, {"do", std::string(NameOf(action.what))}};
+  Fields fields = {{field::kAction, number}, {field::kDo, std::string(NameOf(action.what))}};
   if (!nodes && IsClientOperation(action.what)) {
-    trace_.Add("action", fields);
+    trace_.Add(EventType::kAction, fields);
     return clients_.StartOperation(action, -1);
   }
   if (!nodes || !plan) {
-    fields["why"] = "not done: there is no leader";
-    trace_.Add("action", fields);
+    fields.Set(field::kWhy, "not done: there is no leader");
+    trace_.Add(EventType::kAction, fields);
     return;
   }
-  fields["nodes"] = Fields::array();
-  for (const int node : *nodes) fields["nodes"].push_back(cluster_.id(node));
-  if (action.what == Type::kMember) fields.update(FieldsOf(*plan));
-  const Fields given = ToJson(action);
-  for (const char* name : {"key", "number", "percent", "ppm", "ms", "full"}) {
-    if (given.contains(name)) fields[name] = given[name];
-  }
-  trace_.Add("action", fields);
+  std::vector<NodeId> ids;
+  for (const int node : *nodes) ids.push_back(cluster_.id(node));
+  fields.Set(field::kNodes, ids);
+  if (action.what == Type::kMember) AddPlan(fields, *plan);
+  AddArguments(fields, action);
+  trace_.Add(EventType::kAction, fields);
   action.what == Type::kMember ? RequestMembershipChange(number, nodes->front(), *plan) : Execute(action, *nodes);
 }
 
@@ -182,8 +195,8 @@ void ActionPerformer::OnInput(int node, const Input& input, const RaftCore& core
   if (const auto saved = timings_to_restore_.extract(node)) cluster_.node(node).SetTimings(saved.mapped());
 }
 
-Fields ActionPerformer::cast() const {
-  Fields cast = Fields::object();
+nlohmann::ordered_json ActionPerformer::cast() const {
+  auto cast = nlohmann::ordered_json::object();
   for (const auto& [alias, node] : node_aliases_) cast[alias] = cluster_.id(node);
   return cast;
 }
@@ -204,19 +217,9 @@ std::optional<MembershipChangePlan> ActionPerformer::PlanMembershipChange(const 
   return plan;
 }
 
-Fields ActionPerformer::FieldsOf(const MembershipChangePlan& plan) {
-  Fields fields = Fields::object();
-  if (!plan.learn.empty()) fields["learn"] = plan.learn;
-  if (plan.promote) fields["promote"] = true;
-  if (!plan.vote.empty()) fields["vote"] = plan.vote;
-  if (!plan.leave.empty()) fields["leave"] = plan.leave;
-  if (!plan.replace.empty()) fields["replace"] = plan.replace;
-  return fields;
-}
-
 void ActionPerformer::RequestMembershipChange(size_t number, int node, const MembershipChangePlan& plan) {
   const auto on_response = [this, number, node](const absl::StatusOr<Applied>& began) {
-    if (!over_) trace_.Add("change", trace_.ChangeOf(number, node, began));
+    if (!over_) trace_.Add(EventType::kChange, trace_.ChangeOf(number, node, began));
   };
   if (!cluster_.up(node)) return on_response(absl::FailedPreconditionError("the node is down"));
   cluster_.ChangeMembers(

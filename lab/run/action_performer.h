@@ -23,7 +23,7 @@ class ActionPerformer {
   // Ignores later responses to membership changes.
   void End() { over_ = true; }
   // Maps aliases such as "L" to the ids of the nodes that they have stood for.
-  Trace::Fields cast() const;
+  nlohmann::ordered_json cast() const;
 
  private:
   // Converts node names to node indexes. Returns nullopt if an alias such as "leader" cannot be resolved because the
@@ -38,7 +38,6 @@ class ActionPerformer {
   // Returns the membership change that `action` requests, or an empty plan if it requests none. Returns nullopt if the
   // action names a node by its role, such as "leader", while there is no leader.
   std::optional<MembershipChangePlan> PlanMembershipChange(const Action& action);
-  static Trace::Fields FieldsOf(const MembershipChangePlan& plan);
   void RequestMembershipChange(size_t number, int node, const MembershipChangePlan& plan);
   void Start(int node);
   void LoseDirectory(int node);

@@ -78,7 +78,7 @@ void ExperimentRunner::BeginSwarm() {
   if (!experiment_.faults_end) return;
   const Time end(*experiment_.faults_end);
   scheduler_.At(end, kEnvironment, [this] {
-    OnFault(0, "the period of random faults ends");
+    OnFaultEnded("the period of random faults ends");
     swarm_->nemesis.Stop();
   });
   scheduler_.At(end + settings_.quiet_duration / 4, kEnvironment, [this] {
@@ -113,7 +113,8 @@ void ExperimentRunner::NoteEnvironment() {
     if (2 * latency > settings_.timings.election_timeout) continue;
     for (const int node : majority) healthy.insert(cluster_.id(node));
   }
-  if (std::exchange(healthy_nodes_, healthy) != healthy) Add("health", {{"nodes", healthy}});
+  if (std::exchange(healthy_nodes_, healthy) != healthy)
+    Add(EventType::kHealth, {{field::kNodes, field::Nodes(healthy.begin(), healthy.end())}});
 }
 
 History ExperimentRunner::history() const {
@@ -127,15 +128,16 @@ History ExperimentRunner::history() const {
 
 void ExperimentRunner::OnCall(int node, const sim::Operation& call) {
   const Operation operation = cluster_.kv_application().OperationOf(call);
-  swarm_->events[operation.number].first = Add("call", CallOf(kFirstOfTheSwarm + operation.number, 1, node, operation));
+  swarm_->events[operation.number].first =
+      Add(EventType::kCall, CallOf(kFirstOfTheSwarm + operation.number, 1, node, operation));
 }
 
 void ExperimentRunner::OnAnswer(int node, const sim::Operation& answer) {
   const Operation operation = cluster_.kv_application().OperationOf(answer);
   Fields fields = AnswerOf(kFirstOfTheSwarm + operation.number, operation);
-  fields["by"] = cluster_.id(node);
-  if (operation.version) fields["version"] = *operation.version;
-  swarm_->events[operation.number].second = Add("answer", fields);
+  fields.Set(field::kBy, cluster_.id(node));
+  if (operation.version) fields.Set(field::kVersion, *operation.version);
+  swarm_->events[operation.number].second = Add(EventType::kAnswer, fields);
 }
 
 // ---- After the experiment -------------------------------------------------------------------------------------------
@@ -157,7 +159,7 @@ EndOfRun ExperimentRunner::Close() {
 
 void ExperimentRunner::HealAndConverge() {
   BeginStep();
-  Add("closing", {});
+  Add(EventType::kClosing, {});
   if (swarm_) swarm_->End();
   for (int i = 0; i < cluster_.size(); ++i) {
     if (!cluster_.is_deployed(i)) cluster_.Crash(i, SimDisk::Crash::kProcess);

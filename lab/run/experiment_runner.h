@@ -39,6 +39,10 @@ class ExperimentRunner : public KvTrace {
     Trace::OnFault(number, what);
     NoteLinks(cluster_);
   }
+  void OnFaultEnded(const std::string& what) override {
+    Trace::OnFaultEnded(what);
+    NoteLinks(cluster_);
+  }
   void OnInput(int node, Time, const Input& input, const RaftCore& core) override {
     actions_.OnInput(node, input, core);
   }
@@ -82,6 +86,7 @@ class ExperimentRunner : public KvTrace {
     void OnAnswer(int node, const sim::Operation& operation) override { lab.OnAnswer(node, operation); }
     void OnAttached(const SimScheduler& scheduler, SimCluster& cluster) override { lab.OnAttached(scheduler, cluster); }
     void OnFault(uint64_t number, const std::string& what) override { lab.Trace::OnFault(number, what); }
+    void OnFaultEnded(const std::string& what) override { lab.Trace::OnFaultEnded(what); }
     void OnStep(int node, const RaftCore& core) override {
       if (core.role() == Role::kLeader) lab.NoteLog(node, core.log());
     }

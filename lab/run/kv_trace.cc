@@ -66,78 +66,91 @@ std::set<std::string> KeysOf(const Entry& entry, const KvMachine& machine) {
   return keys;
 }
 
+CommandDescription DescriptionOf(std::string_view command) {
+  return {CommandText(command),
+          DecodeCommand(command).op == Command::Op::kClock ? EntryKind::kClock : EntryKind::kWrite};
+}
+
 }  // namespace
 
-KvTrace::KvTrace(std::vector<NodeId> nodes)
-    : Trace(std::move(nodes), [](std::string_view command) { return CommandText(command); }) {}
+KvTrace::KvTrace(std::vector<NodeId> nodes) : Trace(std::move(nodes), DescriptionOf) {}
 
 void KvTrace::OnApplied(int node, const Entry& entry, const RawStateMachine& machine) {
-  const Fields fields = {{"node", id(node)}, {"index", entry.index.value}, {"term", entry.term.value}};
+  const Fields fields = {
+      {field::kNode, id(node)}, {field::kIndex, entry.index.value}, {field::kTerm, entry.term.value}};
   const std::set<std::string> keys = KeysOf(entry, AsKvMachine(machine));
   for (const std::string& key : keys) {
     const auto value = AsKvMachine(machine).Get(key);
     Fields changed = fields;
-    changed["key"] = key;
-    changed["value"] = value ? Fields(Abbreviated(*value)) : Fields(nullptr);
-    Add("apply", changed);
+    changed.Set(field::kKey, key);
+    changed.SetOrNull(field::kValue, value ? std::optional(Abbreviated(*value)) : std::nullopt);
+    Add(EventType::kApply, changed);
   }
-  if (keys.empty()) Add("apply", fields);
+  if (keys.empty()) Add(EventType::kApply, fields);
 }
 
 void KvTrace::OnStateLoaded(int node, LogPosition at, const RawStateMachine& machine) {
-  Fields state = Fields::object();
+  auto state = field::Json::object();
   for (const auto& [key, value] : AsKvMachine(machine).all()) state[key] = Abbreviated(value);
-  Add("loaded", {{"node", id(node)}, {"index", at.index.value}, {"term", at.term.value}, {"state", state}});
+  Add(EventType::kLoaded, {{field::kNode, id(node)},
+                           {field::kIndex, at.index.value},
+                           {field::kTerm, at.term.value},
+                           {field::kState, state}});
 }
 
 Trace::Fields KvTrace::CallOf(uint64_t op, int attempt, int node, const Operation& operation) const {
-  Fields fields = {{"op", op}, {"client", operation.client}, {"attempt", attempt}};
-  if (node >= 0) fields["node"] = id(node);
+  Fields fields = {{field::kOp, op}, {field::kClient, operation.client}, {field::kAttempt, attempt}};
+  if (node >= 0) fields.Set(field::kNode, id(node));
   const std::string verb(TraceNameOf(operation.kind));
-  fields["do"] = verb;
-  fields["key"] = operation.key;
+  fields.Set(field::kDo, verb);
+  fields.Set(field::kKey, operation.key);
   std::string text = absl::StrCat(verb, " ", operation.key);
   if (IsLeaseRequest(operation)) {
     text = EncodedCommandText(CommandOf(operation, ""));
   } else if (operation.transaction) {
-    fields["value"] = text = ToString(*operation.transaction);
+    text = ToString(*operation.transaction);
+    fields.Set(field::kValue, text);
   } else if (operation.kind != Operation::Kind::kGet && operation.value) {
-    fields["value"] = *operation.value;
+    fields.Set(field::kValue, *operation.value);
     absl::StrAppend(&text, operation.kind == Operation::Kind::kPut ? "=" : "+=", *operation.value);
-    if (operation.lease != 0) absl::StrAppend(&text, " with lease ", operation.lease);
+    if (operation.lease != 0) {
+      fields.Set(field::kLease, operation.lease);
+      absl::StrAppend(&text, " with lease ", operation.lease);
+    }
   }
   if (operation.if_version) {
-    fields["if_version"] = *operation.if_version;
+    fields.Set(field::kIfVersion, *operation.if_version);
     absl::StrAppend(&text, " if @", *operation.if_version);
   }
-  fields["text"] = Abbreviated(text);
+  fields.Set(field::kText, Abbreviated(text));
   return fields;
 }
 
 Trace::Fields KvTrace::AnswerOf(uint64_t op, const Operation& operation) const {
   const std::string outcome(TraceNameOf(operation.outcome));
-  Fields fields = {{"op", op}, {"outcome", outcome}};
+  Fields fields = {{field::kOp, op}, {field::kOutcome, outcome}};
   if (operation.outcome != Operation::Outcome::kOk) {
-    fields["text"] = operation.outcome == Operation::Outcome::kUnknown ? "no answer" : outcome;
-    if (operation.no_such_lease) fields["why"] = "the lease has ended";
+    fields.Set(field::kText, operation.outcome == Operation::Outcome::kUnknown ? "no answer" : outcome);
+    if (operation.no_such_lease) fields.Set(field::kWhy, "the lease has ended");
   } else if (operation.kind == Operation::Kind::kGet) {
-    fields["text"] = Abbreviated(operation.value.value_or("nothing"));
-    fields["value"] = operation.value ? Fields(*operation.value) : Fields(nullptr);
+    fields.Set(field::kText, Abbreviated(operation.value.value_or("nothing")));
+    fields.SetOrNull(field::kValue, operation.value);
   } else {
-    fields["text"] = "OK";
+    fields.Set(field::kText, "OK");
   }
   return fields;
 }
 
 Trace::Fields KvTrace::ChangeOf(size_t action, int node, const absl::StatusOr<Applied>& began) const {
   const auto outcome = OutcomeOf(Operation::Kind::kPut, began.status());
-  Fields fields = {{"action", action}, {"node", id(node)}, {"outcome", std::string(TraceNameOf(outcome))}};
+  Fields fields = {
+      {field::kAction, action}, {field::kNode, id(node)}, {field::kOutcome, std::string(TraceNameOf(outcome))}};
   if (!began.ok()) {
-    fields["why"] = std::string(began.status().message());
+    fields.Set(field::kWhy, std::string(began.status().message()));
     return fields;
   }
-  fields["index"] = began->at.index.value;
-  fields["term"] = began->at.term.value;
+  fields.Set(field::kIndex, began->at.index.value);
+  fields.Set(field::kTerm, began->at.term.value);
   return fields;
 }
 

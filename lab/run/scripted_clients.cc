@@ -62,9 +62,10 @@ void ScriptedClients::Send(size_t number) {
   const int node = invocation.node;
   const int attempt = invocation.attempt;
   invocation.waiting = true;
-  invocation.call = trace_.Add("call", trace_.CallOf(number + 1, attempt, node, invocation.operation));
+  invocation.node_is_down = node >= 0 && !cluster_.up(node);
+  invocation.call = trace_.Add(EventType::kCall, trace_.CallOf(number + 1, attempt, node, invocation.operation));
   if (node < 0) return OnReply(number, attempt, absl::FailedPreconditionError("there is no leader"));
-  if (!cluster_.up(node)) return OnReply(number, attempt, absl::FailedPreconditionError("the node is down"));
+  if (invocation.node_is_down) return OnReply(number, attempt, absl::FailedPreconditionError("the node is down"));
   const Time deadline = scheduler_.now() + invocation.action.time;
   // A paused or dead node sends no response, so the client needs a timeout of its own.
   scheduler_.At(deadline + kRetryAfter, kClients, [this, number, attempt] {
@@ -115,13 +116,14 @@ void ScriptedClients::RecordAnswer(size_t number, const absl::Status& status, bo
   operation.outcome = absl::IsOutOfRange(status) ? Outcome::kRejected : OutcomeOf(Operation::Kind::kPut, status);
   Trace::Fields fields = trace_.AnswerOf(number + 1, operation);
   if (!status.ok()) {
-    fields["why"] = std::string(status.message());
+    fields.Set(field::kWhy, std::string(status.message()));
+    if (invocation.node_is_down) fields.Set(field::kDown, true);
   } else if (operation.kind != Operation::Kind::kGet) {
-    fields["index"] = invocation.at.index.value;
-    fields["term"] = invocation.at.term.value;
+    fields.Set(field::kIndex, invocation.at.index.value);
+    fields.Set(field::kTerm, invocation.at.term.value);
   }
-  if (retry) fields["retry"] = true;
-  invocation.answer = trace_.Add("answer", fields);
+  if (retry) fields.Set(field::kRetry, true);
+  invocation.answer = trace_.Add(EventType::kAnswer, fields);
   invocation.uncertain = invocation.uncertain || operation.outcome == Outcome::kUnknown;
   if (retry || (operation.outcome == Outcome::kFailed && invocation.uncertain)) operation.outcome = Outcome::kUnknown;
   on_answer_();

@@ -22,9 +22,10 @@ class ScriptedClients {
     bool uncertain = false;  // an earlier attempt of this operation may have taken effect
     bool waiting = false;    // the current attempt has been sent, and has no response yet
     bool answered = false;
-    LogPosition at;     // for a write: index and term from the response
-    size_t call = 0;    // index of the request in the run's recorded events
-    size_t answer = 0;  // index of the response in the run's recorded events
+    bool node_is_down = false;  // the current attempt has found its node down
+    LogPosition at;             // for a write: index and term from the response
+    size_t call = 0;            // index of the request in the run's recorded events
+    size_t answer = 0;          // index of the response in the run's recorded events
   };
 
   // `on_answer` runs after each answer has been added to `trace`.

@@ -23,12 +23,12 @@ std::vector<size_t> RemovalOf(const Experiment& experiment, const TraceEvents& e
   std::map<NodeId, size_t> crashes;
   std::vector<size_t> removal;
   for (const TraceEvent& event : events) {
-    const NodeId node = event.Text("node");
-    if (event.type == "process" && event.Text("what") != "started") crashes[node] = event.position;
+    const NodeId node = event.Get(field::kNode);
+    if (event.type == EventType::kProcess && event.Get(field::kWhat) != "started") crashes[node] = event.position;
     for (const ViewEntry& entry : view.Apply(event)) {
       if (entry.index != index.value || entry.command != command) continue;
       removal = {event.position};
-      if (event.type == "recovered") removal.insert(removal.begin(), crashes[node]);
+      if (event.type == EventType::kRecovered) removal.insert(removal.begin(), crashes[node]);
     }
   }
   return removal;
@@ -39,7 +39,8 @@ std::vector<size_t> RemovalOf(const Experiment& experiment, const TraceEvents& e
 void Verdicts::RecordSafetyViolation() {
   if (!safety_violation_.text.empty() || safety_checker_.violation().empty()) return;
   safety_violation_.text = Printable(safety_checker_.violation());
-  safety_violation_.events = {trace_.Add("finding", {{"checker", kRaftSafety.name}, {"text", safety_violation_.text}})};
+  safety_violation_.events = {
+      trace_.Add(EventType::kFinding, {{field::kChecker, kRaftSafety.name}, {field::kText, safety_violation_.text}})};
 }
 
 void Verdicts::SetStartupViolationAside() {
@@ -48,7 +49,9 @@ void Verdicts::SetStartupViolationAside() {
 }
 
 void Verdicts::RecordLivenessViolation(const std::string& finding) {
-  liveness_violation_ = {finding, {trace_.Add("finding", {{"checker", kProgress.name}, {"text", Printable(finding)}})}};
+  liveness_violation_ = {
+      finding,
+      {trace_.Add(EventType::kFinding, {{field::kChecker, kProgress.name}, {field::kText, Printable(finding)}})}};
 }
 
 std::vector<LabVerdict> Verdicts::Judge(const EndOfRun& end, TraceSummary& summary) {
@@ -94,7 +97,7 @@ Finding Verdicts::FindDisagreement(const EndOfRun& end) {
   const std::string text =
       absl::StrCat("the nodes did not agree within ", kClosingTimeout / std::chrono::seconds(1), " s");
   return {.text = text,
-          .events = {trace_.Add("finding", {{"checker", kAgreement.name}, {"text", text}})},
+          .events = {trace_.Add(EventType::kFinding, {{field::kChecker, kAgreement.name}, {field::kText, text}})},
           .headline = "The cluster does not recover, even after all faults have ended."};
 }
 
@@ -127,13 +130,13 @@ size_t Verdicts::ExplainLostWrites(const std::vector<Violation>& found, const No
   }
   std::vector<std::string> gone;
   for (const auto& [operation, count] : logs_without) {
-    if (count == logs.size()) gone.push_back(EntryLabel(CommandText(clients_.invocations()[operation].command)));
+    if (count == logs.size()) gone.push_back(WriteLabel(CommandText(clients_.invocations()[operation].command)));
   }
   const auto& first = clients_.invocations()[found.front().operations.front()];
   const std::string command = CommandText(first.command);
   finding.events = RemovalOf(experiment_, trace_.notable_events(), first.at.index, command);
   finding.events.insert(finding.events.begin(), {first.call, first.answer});
-  finding.headline = gone.empty()       ? absl::StrCat("A node has lost the confirmed write ", EntryLabel(command), ".")
+  finding.headline = gone.empty()       ? absl::StrCat("A node has lost the confirmed write ", WriteLabel(command), ".")
                      : gone.size() == 1 ? absl::StrCat("The confirmed write ", gone.front(), " is gone.")
                                         : absl::StrCat(gone.size(), " confirmed writes are gone.");
   return gone.size();

@@ -6,15 +6,10 @@
 #include <type_traits>
 
 #include "absl/status/status.h"
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "raft/machine/user_code_error.h"
 
 namespace raftly {
-
-// The application's own code is dropped, because a node would take DataLoss, for example, as a reason for a repair.
-inline constexpr char kUserCodePrefix[] = "in the application, ";
-inline absl::Status UserCodeError(const std::string& what) { return absl::InternalError(kUserCodePrefix + what); }
-inline bool IsUserCodeError(const absl::Status& status) { return absl::StartsWith(status.message(), kUserCodePrefix); }
 
 // `function` returns absl::Status or nothing. If it fails or throws, returns a UserCodeError that names it.
 template <class Function>

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "raft/state/errors.h"
 
 namespace raftly {
 namespace {
@@ -154,33 +155,34 @@ bool NodeIdentity::IsKnownDirectory(const NodeId& node, const std::string& incar
   return member->second.incarnation.empty() || IsSameDirectory(member->second.incarnation, incarnation);
 }
 
-// Returns why a request with this header must be rejected, or nullopt. The text is sent to the request's sender, so it
-// must not reveal the correct cluster id or data directory id.
-std::optional<std::string> NodeIdentity::CheckHeader(const NodeId& from, const MessageHeader& header,
-                                                     const std::map<NodeId, Member>& in_log) const {
+// The error is sent to the request's sender, so it must not reveal the correct cluster id or data directory id.
+absl::Status NodeIdentity::CheckHeader(const NodeId& from, const MessageHeader& header,
+                                       const std::map<NodeId, Member>& in_log) const {
   if (from == self_ && header.incarnation == incarnation()) {
-    return absl::StrCat(self_, " calls itself at the address of ", header.to, ": correct this address in -peers");
+    return PeerRejectedError(
+        absl::StrCat(self_, " calls itself at the address of ", header.to, ": correct this address in -peers"));
   }
   if (!cluster_id().empty() && header.cluster_id.empty() && !IsKnownDirectory(from, header.incarnation, in_log)) {
-    return absl::StrCat(self_, " rejects ", from, ", which sent no cluster id");
+    return PeerRejectedError(absl::StrCat(self_, " rejects ", from, ", which sent no cluster id"));
   }
   if (!header.cluster_id.empty() && !cluster_id().empty() && header.cluster_id != cluster_id()) {
-    return absl::StrCat(self_, " rejects ", from, " of cluster ", header.cluster_id,
-                        ": an address in -peers belongs to another cluster");
+    return PeerRejectedError(absl::StrCat(self_, " rejects ", from, " of cluster ", header.cluster_id,
+                                          ": an address in -peers belongs to another cluster"));
   }
   if (!header.to.empty() && header.to != self_) {
-    return absl::StrCat(self_, " rejects ", from, ", which addressed ", header.to, ": its -peers gives ", header.to,
-                        " the address of ", self_);
+    return PeerRejectedError(absl::StrCat(self_, " rejects ", from, ", which addressed ", header.to,
+                                          ": its -peers gives ", header.to, " the address of ", self_));
   }
   if (IsLaterIncarnation(incarnation(), header.to_incarnation)) {
-    return absl::StrCat(self_, " may have lost votes or entries, and waits for the leader to admit it again");
+    return PeerRejectedError(
+        absl::StrCat(self_, " may have lost votes or entries, and waits for the leader to admit it again"));
   }
   if (checks_incarnation_ && !header.to_incarnation.empty() && !IsSameDirectory(header.to_incarnation, incarnation())) {
-    return absl::StrCat(self_, " has a new data directory, but ", from, " addressed the old one: the cluster ",
-                        "configuration names incarnation ", header.to_incarnation,
-                        "; replace it as a member of the cluster");
+    return NewDirectoryError(absl::StrCat(self_, " has a new data directory, but ", from,
+                                          " addressed the old one: the cluster ", "configuration names incarnation ",
+                                          header.to_incarnation, "; replace it as a member of the cluster"));
   }
-  return std::nullopt;
+  return absl::OkStatus();
 }
 
 absl::Status NodeIdentity::ClusterMismatchError(Index index, const std::string& id) const {

@@ -87,12 +87,12 @@ class NodeIdentity {
   std::string FeaturesProposal(uint32_t features) const { return EncodeConfiguration({}, features_ | features); }
 
   MessageHeader HeaderFor(const NodeId& to) const;
-  // Checks the sender, receiver and cluster id of a request. Returns the reason to reject it, or nullopt to accept it.
+  // Checks the sender, receiver and cluster id of a request. Returns a PeerRejectedError to reject it.
   // Once this node has a cluster id, a sender that gives none must use a data directory that is recorded in the
   // committed member list, or in `in_log`, the log's newest member list. Just after a restart, the committed list may
   // not be known yet. Such a sender then fails this check only if `in_log` records another directory for it.
-  std::optional<std::string> CheckHeader(const NodeId& from, const MessageHeader& header,
-                                         const std::map<NodeId, Member>& in_log = {}) const;
+  absl::Status CheckHeader(const NodeId& from, const MessageHeader& header,
+                           const std::map<NodeId, Member>& in_log = {}) const;
 
  private:
   // Whether `node` is a member and `incarnation` identifies its data directory. Also returns true if we cannot tell:

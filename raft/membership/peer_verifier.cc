@@ -14,7 +14,8 @@ PeerVerifier::Verdict PeerVerifier::Check(const Request& request, const RaftCore
   using Kind = Verdict::Kind;
   const NodeId& from = SenderOf(request);
   const MessageHeader& header = HeaderOf(request);
-  if (auto error = identity_.CheckHeader(from, header, members().nodes)) return {Kind::kMisdirected, *std::move(error)};
+  if (const absl::Status error = identity_.CheckHeader(from, header, members().nodes); !error.ok())
+    return {.kind = Kind::kMisdirected, .why = std::string(error.message()), .error = error};
 
   const bool proven = admission_.IsProvenMember(request, members(), members_.index() <= core.commit());
   if (!core.Accepts(request, proven, now)) {

@@ -45,6 +45,7 @@ class PeerVerifier {
     Kind kind = Kind::kMember;
     std::string why = {};        // the error for the sender, if the request is rejected
     bool proven_member = false;  // see RequestReceived::proven_member
+    absl::Status error = {};     // the reply to a misdirected request
   };
   Verdict Check(const Request& request, const RaftCore& core, Time now) const;
 

@@ -983,7 +983,7 @@ void RaftNode::Impl::Handle(PeerRequest& item) {
   switch (verdict.kind) {
     case Kind::kMisdirected:
       OnMisdirected(from, header, verdict.why);
-      return item.reply(PeerRejectedError(verdict.why));
+      return item.reply(verdict.error);
     case Kind::kStillJoining:
       return item.reply(absl::UnavailableError(verdict.why));
     case Kind::kNonMember:

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "raft/state/errors.h"
 
 namespace raftly {
 
@@ -77,8 +78,7 @@ absl::Status Integrity::CheckStateCanBeReplaced(const RaftCore& core, Time now) 
   }
   corrupt_leader_since_ = std::min(corrupt_leader_since_, now);
   if (!core.progress().empty() && now - corrupt_leader_since_ < repair_timeout_) return absl::OkStatus();
-  return absl::InternalError(
-      "this node has found corrupt data, and no other node can send it a snapshot; start it again to reload its data");
+  return CorruptBeyondRepairError();
 }
 
 // ---- The states of a leader's peers --------------------------------------------------------------------------------

@@ -230,7 +230,7 @@ void Repair::Serve(const Request& request, ReplyFn reply) {
                                               : damage_.members.contains(from);
   if (!listed)
     return reply(absl::PermissionDeniedError(absl::StrCat(config_.self, " does not know ", from, " as a member")));
-  if (const auto error = identity_.CheckHeader(from, header, damage_.members)) return reply(PeerRejectedError(*error));
+  if (const absl::Status error = identity_.CheckHeader(from, header, damage_.members); !error.ok()) return reply(error);
   if (entries != nullptr) return reply(ServeEntries(*entries));
   ServeChunk(*chunk, std::move(reply));
 }

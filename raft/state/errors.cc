@@ -12,6 +12,13 @@ constexpr char kDiskFullPayload[] = "raftly/disk-full";
 constexpr char kMemoryFullPayload[] = "raftly/memory-full";
 constexpr char kSecondClusterPayload[] = "raftly/second-cluster";
 constexpr char kStorageLostPayload[] = "raftly/storage-lost";
+constexpr char kBeyondRepairPayload[] = "raftly/beyond-repair";
+constexpr char kNewDirectoryPayload[] = "raftly/new-directory";
+
+absl::Status Marked(absl::Status status, const char* payload) {
+  status.SetPayload(payload, absl::Cord("1"));
+  return status;
+}
 
 }  // namespace
 
@@ -63,9 +70,7 @@ absl::Status UnsupportedError(const NodeId& node) {
 absl::Status QueueFullError() { return absl::ResourceExhaustedError("too many open requests; try again later"); }
 
 absl::Status DiskFullError(const std::string& message) {
-  absl::Status status = absl::ResourceExhaustedError(message);
-  status.SetPayload(kDiskFullPayload, absl::Cord("1"));
-  return status;
+  return Marked(absl::ResourceExhaustedError(message), kDiskFullPayload);
 }
 
 absl::Status MemoryFullError(const NodeId& node, uint64_t limit) {
@@ -74,9 +79,7 @@ absl::Status MemoryFullError(const NodeId& node, uint64_t limit) {
 }
 
 absl::Status MemoryFullError(const std::string& message) {
-  absl::Status status = absl::ResourceExhaustedError(message);
-  status.SetPayload(kMemoryFullPayload, absl::Cord("1"));
-  return status;
+  return Marked(absl::ResourceExhaustedError(message), kMemoryFullPayload);
 }
 
 absl::Status CorruptStateError() {
@@ -117,14 +120,24 @@ bool IsDiskFull(const absl::Status& status) { return status.GetPayload(kDiskFull
 bool IsMemoryFull(const absl::Status& status) { return status.GetPayload(kMemoryFullPayload).has_value(); }
 
 absl::Status StorageLostError(const absl::Status& cause) {
-  absl::Status status = absl::InternalError(cause.message());
-  status.SetPayload(kStorageLostPayload, absl::Cord("1"));
-  return status;
+  return Marked(absl::InternalError(cause.message()), kStorageLostPayload);
 }
 
 bool IsStorageLost(const absl::Status& status) { return status.GetPayload(kStorageLostPayload).has_value(); }
 
+absl::Status CorruptBeyondRepairError() {
+  return Marked(absl::InternalError("this node has found corrupt data, and no other node can send it a snapshot; "
+                                    "start it again to reload its data"),
+                kBeyondRepairPayload);
+}
+
+bool IsCorruptBeyondRepair(const absl::Status& status) { return status.GetPayload(kBeyondRepairPayload).has_value(); }
+
 absl::Status PeerRejectedError(const std::string& why) { return absl::FailedPreconditionError(why); }
+
+absl::Status NewDirectoryError(const std::string& why) { return Marked(PeerRejectedError(why), kNewDirectoryPayload); }
+
+bool IsNewDirectory(const absl::Status& status) { return status.GetPayload(kNewDirectoryPayload).has_value(); }
 
 // Whether the peer refuses all messages from this node, for example because the node's certificate does not match its
 // id.

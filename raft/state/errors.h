@@ -59,7 +59,14 @@ bool IsSecondCluster(const absl::Status& status);
 absl::Status StorageLostError(const absl::Status& cause);
 bool IsStorageLost(const absl::Status& status);
 
+// The fatal error of a node whose state is corrupt, and which no other node can send a snapshot.
+absl::Status CorruptBeyondRepairError();
+bool IsCorruptBeyondRepair(const absl::Status& status);
+
 absl::Status PeerRejectedError(const std::string& why);
 bool IsPeerRejected(const absl::Status& status);
+// A PeerRejectedError for a request that addressed a data directory which the peer no longer has.
+absl::Status NewDirectoryError(const std::string& why);
+bool IsNewDirectory(const absl::Status& status);
 
 }  // namespace raftly

@@ -132,7 +132,8 @@ TEST(RandomRun, APlannedOperationDoesNotDependOnTheOthers) {
     std::vector<std::string> texts;
     for (const TraceEvent& event : RunExperiment(experiment.value()).events) {
       if (IsRandomCall(event))
-        texts.push_back(absl::StrCat(event.time.count(), event.Text("do"), event.Text("key"), event.Text("node")));
+        texts.push_back(
+            absl::StrCat(event.time.count(), event.Get(field::kDo), event.Get(field::kKey), event.Get(field::kNode)));
     }
     return texts;
   };
@@ -150,14 +151,15 @@ TEST(PlainFindings, AnUnknownReportIsQuoted) {
 // which begins between the two and gets no answer.
 std::string ExplainEmptyRead(const char* between) {
   TraceEvents events;
-  const auto add = [&](const char* type, const std::string& fields) {
-    events.push_back({events.size(), {}, type, nlohmann::ordered_json::parse(fields)});
+  const auto add = [&](EventType type, const TraceFields& fields) {
+    events.push_back({fields, events.size(), {}, type});
   };
-  add("call", R"({"op": 11, "client": 0, "do": "put", "key": "k", "text": "put k=v1"})");
-  add("answer", R"({"op": 11, "outcome": "ok", "version": 5})");
-  add("call", absl::StrCat(R"({"op": 12, "client": 1, "key": "k", "do": ")", between, "\"}"));
-  add("call", R"({"op": 13, "client": 2, "do": "get", "key": "k"})");
-  add("answer", R"({"op": 13, "outcome": "ok", "version": 0})");
+  add(EventType::kCall,
+      {{field::kOp, 11}, {field::kClient, 0}, {field::kDo, "put"}, {field::kKey, "k"}, {field::kText, "put k=v1"}});
+  add(EventType::kAnswer, {{field::kOp, 11}, {field::kOutcome, "ok"}, {field::kVersion, 5}});
+  add(EventType::kCall, {{field::kOp, 12}, {field::kClient, 1}, {field::kKey, "k"}, {field::kDo, between}});
+  add(EventType::kCall, {{field::kOp, 13}, {field::kClient, 2}, {field::kDo, "get"}, {field::kKey, "k"}});
+  add(EventType::kAnswer, {{field::kOp, 13}, {field::kOutcome, "ok"}, {field::kVersion, 0}});
   return Explained({.checker = "linearizability", .rule = "", .finding = {"no order", {3, 4}}}, events).headline;
 }
 

@@ -124,8 +124,8 @@ TEST(Story, DoubtsAWriteThatTwoOfFiveNodesHave) {
       {"at_ms": 610, "do": "put", "node": "L", "key": "k", "value": "1"}]})");
   LabResult result = runs.off->result;
   // Without the protection, the leader answers before any follower has the write. Delay the answer until one has it.
-  const auto answer = std::ranges::find(result.events, "answer", &TraceEvent::type);
-  const auto copy = std::ranges::find(answer, result.events.end(), "log", &TraceEvent::type);
+  const auto answer = std::ranges::find(result.events, EventType::kAnswer, &TraceEvent::type);
+  const auto copy = std::ranges::find(answer, result.events.end(), EventType::kLog, &TraceEvent::type);
   std::rotate(answer, answer + 1, copy + 1);
   EXPECT_THAT(StepTexts(TellStory(runs.document.experiment, result)),
               Contains(HasSubstr("have this write: 2 of 5 nodes.")));

@@ -111,10 +111,10 @@ TEST(Verdicts, EveryAttemptHasACallAndAnAnswer) {
        R"({"at_ms": 600, "do": "pause", "node": "L"})", R"({"at_ms": 610, "do": "get", "node": "L", "key": "k"})"}));
   std::vector<std::string> told;
   for (const TraceEvent& event : result.events) {
-    if (event.type == "closing") break;
-    if (event.type == "call")
-      told.push_back(absl::StrCat("client ", event.Number("client"), " to ", event.Text("node")));
-    if (event.type == "answer") told.push_back(event.Text("text"));
+    if (event.type == EventType::kClosing) break;
+    if (event.type == EventType::kCall)
+      told.push_back(absl::StrCat("client ", event.Get(field::kClient), " to ", event.Get(field::kNode)));
+    if (event.type == EventType::kAnswer) told.push_back(event.Get(field::kText));
   }
   EXPECT_THAT(told, ElementsAre("client 1 to ", "refused", "client 1 to ", "refused", "client 1 to n3", "OK",
                                 "client 2 to n3", "no answer"));

@@ -197,7 +197,8 @@ class PeerIdentity : public ::testing::Test {
     identity_.emplace(*StartOn(files_, "node1", Id(1)));
   }
   std::string Rejection(const NodeId& from, const MessageHeader& header) {
-    return identity_->CheckHeader(from, header).value_or("none");
+    const absl::Status status = identity_->CheckHeader(from, header);
+    return status.ok() ? "none" : std::string(status.message());
   }
 
   FaultyFiles files_;
@@ -240,14 +241,14 @@ TEST_F(PeerIdentity, WithoutAClusterIdAPeerMustBeAMemberWithTheExpectedIncarnati
 TEST_F(PeerIdentity, AMemberThatOnlyTheUncommittedLogListsNeedsNoClusterId) {
   const Members members{.configuration = {.voters = {"node1"}}, .nodes = {{"node1", {}}}};
   ASSERT_TRUE(identity_->OnCommitted({{2}, {1}, EntryType::kConfig, Bytes(EncodeMembers(members))}).ok());
-  EXPECT_FALSE(identity_->CheckHeader("node2", {.incarnation = Id(2)}, {{"node2", {.incarnation = Id(2)}}}));
-  EXPECT_TRUE(identity_->CheckHeader("node2", {.incarnation = Id(9)}, {{"node2", {.incarnation = Id(2)}}}));
-  EXPECT_TRUE(identity_->CheckHeader("node2", {}, {{"node2", {}}}));
+  EXPECT_TRUE(identity_->CheckHeader("node2", {.incarnation = Id(2)}, {{"node2", {.incarnation = Id(2)}}}).ok());
+  EXPECT_FALSE(identity_->CheckHeader("node2", {.incarnation = Id(9)}, {{"node2", {.incarnation = Id(2)}}}).ok());
+  EXPECT_FALSE(identity_->CheckHeader("node2", {}, {{"node2", {}}}).ok());
 }
 
 TEST_F(PeerIdentity, AfterARestartTheIncarnationsInTheLogCount) {
-  EXPECT_FALSE(identity_->CheckHeader("node2", {.incarnation = Id(2)}, {{"node2", {.incarnation = Id(2)}}}));
-  EXPECT_TRUE(identity_->CheckHeader("node2", {.incarnation = Id(9)}, {{"node2", {.incarnation = Id(2)}}}));
+  EXPECT_TRUE(identity_->CheckHeader("node2", {.incarnation = Id(2)}, {{"node2", {.incarnation = Id(2)}}}).ok());
+  EXPECT_FALSE(identity_->CheckHeader("node2", {.incarnation = Id(9)}, {{"node2", {.incarnation = Id(2)}}}).ok());
 }
 
 // ---- Whole clusters -------------------------------------------------------------------------------------------------
