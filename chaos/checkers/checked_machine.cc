@@ -1,6 +1,5 @@
 #include "chaos/checkers/checked_machine.h"
 
-#include "absl/strings/str_cat.h"
 #include "raftly/sim/random.h"
 
 namespace raftly {
@@ -14,15 +13,14 @@ constexpr uint32_t kCrashesInApply = 1, kCrashesInSync = 20, kCrashesInLoad = 15
 class CheckedMachine::Exporter : public StateExporter {
  public:
   explicit Exporter(CheckedMachine& owner) : owner_(owner), inner_(owner.machine_.Save()) {
-    if (inner_ == nullptr) owner_.report_violation_("application: RawStateMachine::Save returned no exporter");
+    if (inner_ == nullptr) owner_.report_violation_({.kind = Violation::kNoExporter});
   }
 
   bool Read(size_t bytes, std::string& out) override {
     if (inner_ == nullptr) return false;
     if (owner_.stretches_snapshots_ && reads_ < kDelayedReads && ++calls_ % (kEmptyParts + 1) != 0) return true;
     if (++reads_ <= kMaxReads) return inner_->Read(bytes, out);
-    owner_.report_violation_(
-        absl::StrCat("application: a snapshot is not complete after ", kMaxReads, " calls of StateExporter::Read"));
+    owner_.report_violation_({.kind = Violation::kEndlessSnapshot, .number = kMaxReads});
     return false;
   }
   absl::Status Verify() const override {
@@ -47,7 +45,7 @@ class CheckedMachine::Importer : public StateImporter {
  public:
   Importer(CheckedMachine& owner, uint32_t version, Index at)
       : owner_(owner), inner_(owner.machine_.Load(version, at)), at_(at) {
-    if (inner_ == nullptr) owner_.report_violation_("application: RawStateMachine::Load returned no importer");
+    if (inner_ == nullptr) owner_.report_violation_({.kind = Violation::kNoImporter});
   }
 
   // A node splits only large snapshots, and simulated snapshots are small. So this method splits the data itself.
@@ -69,8 +67,11 @@ class CheckedMachine::Importer : public StateImporter {
 
   absl::Status Check(const char* method, absl::Status status) {
     if (status.ok() || owner_.crashed()) return status;
-    owner_.report_violation_(absl::StrCat("snapshot: on ", owner_.node_, ", StateImporter::", method,
-                                          " rejects the intact snapshot at index ", at_.value, ": ", status.message()));
+    owner_.report_violation_({.kind = Violation::kSnapshotRejected,
+                              .node = owner_.node_,
+                              .index = at_,
+                              .key = method,
+                              .detail = std::string(status.message())});
     return status;
   }
 
@@ -86,7 +87,7 @@ void CheckedMachine::OpenWithCrashes(std::shared_ptr<CrashingStorage> storage, s
   open_status_ = status;
   if (status.ok()) return;
   report_violation_(
-      absl::StrCat("stored state: ", node_, " cannot open the files that it has left: ", status.message()));
+      {.kind = Violation::kStoredStateUnreadable, .node = node_, .detail = std::string(status.message())});
 }
 
 absl::Status CheckedMachine::ApplyBatch(std::span<const Entry> entries, std::span<std::string> results) {
@@ -104,7 +105,8 @@ absl::Status CheckedMachine::Interruptible(const char* method, uint32_t crash_pe
 
 // The simulated files of a state machine fail only in a crash.
 absl::Status CheckedMachine::Require(absl::Status status) {
-  if (!status.ok() && !crashed()) report_violation_(absl::StrCat("application: ", node_, " stops: ", status.message()));
+  if (!status.ok() && !crashed())
+    report_violation_({.kind = Violation::kStateMachineFailed, .node = node_, .detail = std::string(status.message())});
   return status;
 }
 

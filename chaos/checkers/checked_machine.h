@@ -9,6 +9,7 @@
 #include <string_view>
 #include <utility>
 
+#include "chaos/checkers/violation.h"
 #include "chaos/env/crashing_storage.h"
 #include "raftly/advanced/raw_state_machine.h"
 
@@ -17,7 +18,7 @@ namespace raftly {
 class CheckedMachine : public RawStateMachine {
  public:
   // `machine` must outlive this object, and this object must outlive its exporters and importers.
-  CheckedMachine(RawStateMachine& machine, NodeId node, std::function<void(std::string)> report_violation)
+  CheckedMachine(RawStateMachine& machine, NodeId node, OnViolation report_violation)
       : machine_(machine), node_(std::move(node)), report_violation_(std::move(report_violation)) {}
 
   // Makes exporters return some empty parts early in each snapshot. The node needs time to write each part.
@@ -54,7 +55,7 @@ class CheckedMachine : public RawStateMachine {
 
   RawStateMachine& machine_;
   const NodeId node_;
-  const std::function<void(std::string)> report_violation_;
+  const OnViolation report_violation_;
   std::shared_ptr<CrashingStorage> storage_;  // null if the state lives in memory
   absl::Status open_status_;
   std::function<bool()> may_crash_;

@@ -36,6 +36,7 @@ class Search {
   Linearizability Run();
   uint64_t steps() const { return steps_; }
   std::string Explain(const Specification& specification) const;
+  std::string DescribeLongestOrder(const Specification& specification) const;
   // For a violation report: the last few operations that could be linearized, then the one that could not.
   Operations Contradicting() const;
   std::optional<std::string> ExpectedResponse() const { return best_state_->ExpectedResponse(best_blocked_->request); }
@@ -305,7 +306,11 @@ std::string Search::Explain(const Specification& specification) const {
   expected.response = ExpectedResponse().value_or(expected.response);
   if (expected.response != best_blocked_->response)
     absl::StrAppend(&text, "\n  where the model expects\n    ", specification.describe(expected));
-  absl::StrAppend(&text, "\n  after the longest order found:");
+  return text;
+}
+
+std::string Search::DescribeLongestOrder(const Specification& specification) const {
+  std::string text = "\n  after the longest order found:";
   const size_t shown = std::min(best_.size(), kShown);
   if (shown < best_.size()) absl::StrAppend(&text, "\n    ... ", best_.size() - shown, " before");
   for (size_t i = best_.size() - shown; i < best_.size(); ++i) {
@@ -370,6 +375,7 @@ LinearizabilityVerdict CheckLinearizable(const Specification& specification, con
     if (result == Linearizability::kViolated) {
       verdict.result = result;
       verdict.explanation = part.prefix + search.Explain(specification);
+      verdict.longest_order = search.DescribeLongestOrder(specification);
       verdict.expected_response = search.ExpectedResponse();
       for (const sim::Operation* operation : search.Contradicting()) {
         verdict.operations.push_back(static_cast<size_t>(operation - history.data()));

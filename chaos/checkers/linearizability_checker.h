@@ -31,6 +31,7 @@ struct LinearizabilityVerdict {
   // If the result is kViolated, this names the affected keys and the operations that contradict each other. If it is
   // kUnknown, this names keys for which the search took too many steps and gave up.
   std::string explanation;
+  std::string longest_order;  // continues the explanation of a violation with the operations that fit before it
   // Shows where a violation occurs: the last operations that the checker could put in a valid order, and then the one
   // that did not fit. The values are indexes into the history.
   std::vector<size_t> operations;

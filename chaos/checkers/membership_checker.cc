@@ -6,8 +6,6 @@
 namespace raftly {
 namespace {
 
-std::string Words(const Configuration& configuration) { return absl::StrCat("{", ToString(configuration), "}"); }
-
 // Whether the two sets of voters differ by at most one server. Such a change is safe without a joint configuration
 // (thesis §4.1).
 bool ByOneServer(const QuorumConfig& before, const QuorumConfig& after) {
@@ -15,6 +13,8 @@ bool ByOneServer(const QuorumConfig& before, const QuorumConfig& after) {
 }
 
 }  // namespace
+
+std::string InBraces(const Configuration& configuration) { return absl::StrCat("{", ToString(configuration), "}"); }
 
 QuorumConfig QuorumConfigOf(const Configuration& configuration, const std::vector<NodeId>& ids) {
   QuorumConfig quorum_config;
@@ -34,8 +34,7 @@ bool QuorumsIntersect(const QuorumConfig& one, const QuorumConfig& other) {
   }
 }
 
-MembershipChecker::MembershipChecker(std::vector<NodeId> ids, const Configuration& first,
-                                     std::function<void(std::string)> report_violation)
+MembershipChecker::MembershipChecker(std::vector<NodeId> ids, const Configuration& first, OnViolation report_violation)
     : ids_(std::move(ids)), report_violation_(std::move(report_violation)) {
   committed_[Index{}] = {first, QuorumConfigOf(first, ids_)};
 }
@@ -48,8 +47,12 @@ void MembershipChecker::OnAppended(const Entry& entry, const NodeId& node, const
   appended_[entry.position()] = known;
   const std::string why = CheckTransition(before, *found);
   if (!why.empty() && !ByOneServer(QuorumConfigOf(before, ids_), known.quorum_config)) {
-    report_violation_(absl::StrCat("members: after ", Words(before), " the log of ", node, " continues with ",
-                                   Words(*found), " at index ", entry.index.value, ": ", why));
+    report_violation_({.kind = Violation::kIllegalTransition,
+                       .node = node,
+                       .index = entry.index,
+                       .actual = InBraces(*found),
+                       .expected = InBraces(before),
+                       .detail = why});
   }
 }
 
@@ -60,10 +63,12 @@ void MembershipChecker::CheckOverlap(LogPosition position, const Known& known, c
   if (!may_commit(position)) return;
   for (const Known* other : ActiveConfigurations([&](LogPosition at) { return may_commit(at) && held(at); })) {
     if (QuorumsIntersect(known.quorum_config, other->quorum_config)) continue;
-    report_violation_(absl::StrCat("disjoint quorums: ", Words(known.configuration), " in the log of ", node,
-                                   " at index ", position.index.value, " (term ", position.term.value, ") and ",
-                                   Words(other->configuration),
-                                   " are active at the same time, but have disjoint quorums"));
+    report_violation_({.kind = Violation::kDisjointQuorums,
+                       .node = node,
+                       .index = position.index,
+                       .term = position.term,
+                       .actual = InBraces(known.configuration),
+                       .expected = InBraces(other->configuration)});
   }
 }
 

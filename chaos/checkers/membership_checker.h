@@ -1,6 +1,6 @@
 // Checks membership changes (§6), using the configurations in the nodes' logs.
 //
-//   MembershipChecker members(ids, first, [](std::string violation) { ... });
+//   MembershipChecker members(ids, first, [](Violation violation) { ... });
 //   members.OnAppended(entry, "n1", before, held);   // when an entry first appears in any log
 //   members.OnCommitted(entry.position());
 //
@@ -10,7 +10,6 @@
 // Each configuration must also be a valid successor of the one before it in the log.
 #pragma once
 
-#include <functional>
 #include <map>
 #include <string>
 #include <utility>
@@ -18,9 +17,13 @@
 
 #include "absl/functional/function_ref.h"
 #include "chaos/checkers/quorum_config.h"
+#include "chaos/checkers/violation.h"
 #include "raftly/types.h"
 
 namespace raftly {
+
+// Returns a configuration as violations show it, such as "{n1,n2,n3}".
+std::string InBraces(const Configuration& configuration);
 
 class MembershipChecker {
  public:
@@ -30,8 +33,7 @@ class MembershipChecker {
     QuorumConfig quorum_config;
   };
 
-  MembershipChecker(std::vector<NodeId> ids, const Configuration& first,
-                    std::function<void(std::string)> report_violation);
+  MembershipChecker(std::vector<NodeId> ids, const Configuration& first, OnViolation report_violation);
 
   // Checks that the membership change in `entry` is safe. Call it the first time that any node appends this entry.
   // `before` is the configuration that `node` used until then.
@@ -55,7 +57,7 @@ class MembershipChecker {
   void CheckOverlap(LogPosition position, const Known& known, const NodeId& node, Held held);
 
   const std::vector<NodeId> ids_;
-  const std::function<void(std::string)> report_violation_;
+  const OnViolation report_violation_;
   std::map<LogPosition, Known> appended_;
   LogPosition last_committed_;
   std::map<Index, Known> committed_;  // contains at least the initial configuration, at index 0

@@ -17,7 +17,7 @@ Configuration InitialConfiguration(const std::vector<NodeId>& nodes, size_t memb
 }  // namespace
 
 SafetyChecker::SafetyChecker(SimScheduler& scheduler, std::vector<NodeId> nodes, size_t members)
-    : scheduler_(scheduler), members_(nodes, InitialConfiguration(nodes, members), [this](std::string what) {
+    : scheduler_(scheduler), members_(nodes, InitialConfiguration(nodes, members), [this](Violation what) {
         ReportViolation(std::move(what));
       }) {
   for (NodeId& id : nodes) {
@@ -26,8 +26,8 @@ SafetyChecker::SafetyChecker(SimScheduler& scheduler, std::vector<NodeId> nodes,
   }
 }
 
-void SafetyChecker::ReportViolation(std::string violation) {
-  if (violation_.empty()) violation_ = std::move(violation);
+void SafetyChecker::ReportViolation(Violation violation) {
+  if (!violation_) violation_ = std::move(violation);
   scheduler_.Stop();
 }
 
@@ -50,12 +50,16 @@ void SafetyChecker::OnRecovered(int node_index, const Wal::OpenResult& opened, c
   Node& node = nodes_[node_index];
   node.first = first;
   if (opened.hard_state.term < node.last_vote_term) {
-    ReportViolation(absl::StrCat("durability: ", node.id, " restarted in term ", opened.hard_state.term.value,
-                                 " although it had voted in term ", node.last_vote_term.value));
+    ReportViolation({.kind = Violation::kTermForgotten,
+                     .node = node.id,
+                     .term = node.last_vote_term,
+                     .other_term = opened.hard_state.term});
   } else if (node.last_vote_term && opened.hard_state.term == node.last_vote_term &&
              opened.hard_state.voted_for != node.votes[node.last_vote_term]) {
-    ReportViolation(absl::StrCat("durability: ", node.id, " restarted without its vote for ",
-                                 node.votes[node.last_vote_term], " in term ", node.last_vote_term.value));
+    ReportViolation({.kind = Violation::kVoteForgotten,
+                     .node = node.id,
+                     .other = node.votes[node.last_vote_term],
+                     .term = node.last_vote_term});
   }
   CutTo(node, 0);
   node.quorum_configs = {QuorumConfigOf(first, members_.ids())};
@@ -75,10 +79,12 @@ void SafetyChecker::OnRecovered(int node_index, const Wal::OpenResult& opened, c
   if (at >= first_index_ && at <= highest_commit() && node.Holds({committed_[at.value - 1].term, at}))
     node.durable.term = committed_[at.value - 1].term;
   if (!node.Holds(node.durable)) {
-    ReportViolation(absl::StrCat("durability: ", node.id, " had reported its log as durable up to index ",
-                                 node.durable.index.value, " (term ", node.durable.term.value,
-                                 "), but after its restart the log ends at index ", node.terms.size(), " (term ",
-                                 previous.value, ")"));
+    ReportViolation({.kind = Violation::kDurableEntryLost,
+                     .node = node.id,
+                     .index = node.durable.index,
+                     .term = node.durable.term,
+                     .other_index = Index{node.terms.size()},
+                     .other_term = previous});
   }
   node.commit = node.applied = Index{};
   node.role = Role::kFollower;
@@ -123,8 +129,8 @@ void SafetyChecker::OnVote(int node_index, Term term, const NodeId& candidate) {
   Node& node = nodes_[node_index];
   const auto [vote, first] = node.votes.emplace(term, candidate);
   if (!first && vote->second != candidate) {
-    ReportViolation(absl::StrCat("one vote per term: in term ", term.value, " ", node.id, " voted for ", vote->second,
-                                 " and for ", candidate));
+    ReportViolation(
+        {.kind = Violation::kTwoVotes, .node = node.id, .other = vote->second, .term = term, .actual = candidate});
   }
   node.last_vote_term = std::max(node.last_vote_term, term);
   granted_[{term, candidate}] |= SetOf(node_index);
@@ -133,15 +139,13 @@ void SafetyChecker::OnVote(int node_index, Term term, const NodeId& candidate) {
 void SafetyChecker::CheckRole(Node& node, const RaftCore& core) {
   const bool as_before = core.role() == node.role && core.term() == node.term;
   if (core.term() < node.term) {
-    ReportViolation(absl::StrCat("terms never decrease: ", node.id, " went from term ", node.term.value, " to ",
-                                 core.term().value));
+    ReportViolation({.kind = Violation::kTermDecreased, .node = node.id, .term = core.term(), .other_term = node.term});
   }
   node.role = core.role();
   node.term = core.term();
   if (as_before || node.role == Role::kFollower) return;
   if (node.role != Role::kLeader && !MayCampaign(node)) {
-    return ReportViolation(
-        absl::StrCat("members: ", node.id, " campaigns for term ", node.term.value, " but is not a voter"));
+    return ReportViolation({.kind = Violation::kNonVoterCampaigns, .node = node.id, .term = node.term});
   }
   if (node.role == Role::kLeader) CheckLeader(node, core);
 }
@@ -149,8 +153,8 @@ void SafetyChecker::CheckRole(Node& node, const RaftCore& core) {
 void SafetyChecker::CheckLeader(Node& node, const RaftCore& core) {
   const auto [leader, first] = leaders_.emplace(core.term(), IndexOf(node));
   if (!first && leader->second != IndexOf(node)) {
-    return ReportViolation(absl::StrCat("election safety: ", nodes_[leader->second].id, " and ", node.id,
-                                        " both lead term ", core.term().value));
+    return ReportViolation(
+        {.kind = Violation::kTwoLeaders, .node = node.id, .other = nodes_[leader->second].id, .term = core.term()});
   }
   CheckElection(node);
   // Leader Completeness, §5.4.3: the leader must have all entries that were committed in earlier terms. Checking the
@@ -160,11 +164,15 @@ void SafetyChecker::CheckLeader(Node& node, const RaftCore& core) {
   if (index == 0) return;
   const Committed& last = committed_[index - 1];
   if (!node.Holds({last.term, Index{index}})) {
-    ReportViolation(absl::StrCat("leader completeness: ", node.id, " leads term ", core.term().value,
-                                 " without the entry at index ", index, " (term ", last.term.value,
-                                 "), which was committed in term ", last.seen_in.value, " according to ",
-                                 nodes_[last.node].id, "; the leader's log ends at index ",
-                                 core.log().last().index.value, " (term ", core.log().last().term.value, ")"));
+    ReportViolation({.kind = Violation::kLeaderLacksEntry,
+                     .node = node.id,
+                     .other = nodes_[last.node].id,
+                     .index = Index{index},
+                     .term = last.term,
+                     .other_index = core.log().last().index,
+                     .other_term = core.log().last().term,
+                     .actual = absl::StrCat(core.term().value),
+                     .expected = absl::StrCat(last.seen_in.value)});
   }
 }
 
@@ -183,8 +191,11 @@ void SafetyChecker::CheckElection(const Node& node) {
   const NodeSet votes = granted_[{node.term, node.id}] | SetOf(IndexOf(node));
   const auto elects = [votes](const QuorumConfig& quorum_config) { return quorum_config.IsQuorum(votes); };
   if (std::any_of(node.quorum_configs.begin(), node.quorum_configs.end(), elects)) return;
-  ReportViolation(absl::StrCat("elected by a quorum: ", node.id, " leads term ", node.term.value, " with the votes of ",
-                               NamesOf(votes), ", which are not a quorum of {", ToString(ConfigurationOf(node)), "}"));
+  ReportViolation({.kind = Violation::kElectedWithoutQuorum,
+                   .node = node.id,
+                   .term = node.term,
+                   .actual = NamesOf(votes),
+                   .expected = InBraces(ConfigurationOf(node))});
 }
 
 // ---- Logs ----------------------------------------------------------------------------------------------------------
@@ -192,7 +203,7 @@ void SafetyChecker::CheckElection(const Node& node) {
 void SafetyChecker::OnStep(int node_index, const RaftCore& core) {
   Node& node = nodes_[node_index];
   if (const Index last = core.log().last().index; last && last < first_index_)
-    return ReportViolation(absl::StrCat("restore: the log of ", node.id, " ends before the restored snapshot"));
+    return ReportViolation({.kind = Violation::kLogEndsBeforeRestore, .node = node.id});
   FollowLog(node, core.log());
   if (core.stable() && core.log().HasTermAt(core.stable())) {
     RecordDurable(node, {core.log().TermAt(core.stable()), core.stable()});
@@ -217,9 +228,10 @@ void SafetyChecker::FollowLog(Node& node, const Log& log) {
   }
   CutTo(node, last);
   if (!node.Holds(node.durable)) {
-    return ReportViolation(
-        absl::StrCat("durability: ", node.id, " discarded its log, although it matches the snapshot at index ",
-                     base.index.value, " and was acknowledged up to index ", node.durable.index.value));
+    return ReportViolation({.kind = Violation::kDurableLogDiscarded,
+                            .node = node.id,
+                            .index = node.durable.index,
+                            .other_index = base.index});
   }
   uint64_t common = node.terms.size();
   while (common > base.index.value && node.terms[common - 1] != log.TermAt(Index{common})) --common;
@@ -261,8 +273,10 @@ const Configuration& SafetyChecker::ConfigurationOf(const Node& node) const {
 void SafetyChecker::CheckConfiguration(Node& node, const RaftCore& core) {
   if (node.changes.empty() && !core.configuration_index()) return;
   if (core.configuration() == ConfigurationOf(node)) return;
-  ReportViolation(absl::StrCat("members: ", node.id, " uses the configuration {", ToString(core.configuration()),
-                               "}, but the latest one in its log is {", ToString(ConfigurationOf(node)), "}"));
+  ReportViolation({.kind = Violation::kOutdatedConfiguration,
+                   .node = node.id,
+                   .actual = InBraces(core.configuration()),
+                   .expected = InBraces(ConfigurationOf(node))});
 }
 
 // Fills the checker's copy of the node's log with the committed entries up to `base`. The node has replaced those
@@ -271,8 +285,7 @@ void SafetyChecker::CheckConfiguration(Node& node, const RaftCore& core) {
 bool SafetyChecker::BeginWith(Node& node, LogPosition base) {
   const uint64_t index = base.index.value;
   if (index > committed_.size() || (index > 0 && committed_[index - 1].term != base.term)) {
-    ReportViolation(absl::StrCat("snapshot: the log of ", node.id, " starts after index ", index, " (term ",
-                                 base.term.value, "), which does not match the committed log"));
+    ReportViolation({.kind = Violation::kUncommittedBase, .node = node.id, .index = base.index, .term = base.term});
     return false;
   }
   for (uint64_t i = first_index_.value - 1; i < index; ++i) Push(node, committed_[i].term);
@@ -291,11 +304,13 @@ void SafetyChecker::CheckEntry(const Node& node, const Entry& entry, Term previo
     if (entry.type != EntryType::kConfig) return;
     members_.OnAppended(entry, node.id, ConfigurationOf(node), [this](LogPosition at) { return AnyHolds(at); });
   } else if (known->data != data || known->previous != previous) {
-    ReportViolation(absl::StrCat("log matching: at index ", entry.index.value, " and term ", entry.term.value, " ",
-                                 node.id, " and ", nodes_[known->node].id,
-                                 known->data != data ? " have different commands"
-                                                     : absl::StrCat(" disagree on the term of the previous entry: ",
-                                                                    previous.value, " and ", known->previous.value)));
+    ReportViolation({.kind = known->data != data ? Violation::kCommandsDiffer : Violation::kPreviousTermsDiffer,
+                     .node = node.id,
+                     .other = nodes_[known->node].id,
+                     .index = entry.index,
+                     .term = entry.term,
+                     .actual = absl::StrCat(previous.value),
+                     .expected = absl::StrCat(known->previous.value)});
   }
 }
 
@@ -311,12 +326,14 @@ const SafetyChecker::Known* SafetyChecker::KnownAt(LogPosition position) const {
 
 void SafetyChecker::CheckCommit(Node& node, const RaftCore& core) {
   if (core.commit() < node.commit) {
-    return ReportViolation(absl::StrCat("commit never moves back: on ", node.id, " it went from ", node.commit.value,
-                                        " to ", core.commit().value));
+    return ReportViolation(
+        {.kind = Violation::kCommitMovedBack, .node = node.id, .index = core.commit(), .other_index = node.commit});
   }
   if (core.commit() > core.log().last().index) {
-    return ReportViolation(absl::StrCat("commit: ", node.id, " has committed index ", core.commit().value,
-                                        ", beyond the end of its log at ", core.log().last().index.value));
+    return ReportViolation({.kind = Violation::kCommitBeyondLog,
+                            .node = node.id,
+                            .index = core.commit(),
+                            .other_index = core.log().last().index});
   }
   for (Index index = std::max(node.commit, core.log().base().index) + 1; index <= core.commit(); ++index) {
     CheckCommitted(node, {core.log().TermAt(index), index}, core.term());
@@ -329,8 +346,8 @@ void SafetyChecker::CheckCommitted(const Node& node, LogPosition position, Term 
   if (index.value > committed_.size()) {
     const Known* known = KnownAt(position);
     if (known == nullptr) {
-      return ReportViolation(absl::StrCat("commit: ", node.id, " has committed index ", index.value, " (term ",
-                                          term.value, "), an entry that was never in any log"));
+      return ReportViolation(
+          {.kind = Violation::kUnknownEntryCommitted, .node = node.id, .index = index, .term = term});
     }
     committed_.push_back({term, known->data, seen_in, IndexOf(node)});
     members_.OnCommitted(position);
@@ -338,9 +355,12 @@ void SafetyChecker::CheckCommitted(const Node& node, LogPosition position, Term 
   }
   const Committed& known = committed_[index.value - 1];
   if (known.term != term) {
-    ReportViolation(absl::StrCat("state machine safety: at index ", index.value, " ", node.id,
-                                 " committed the entry of term ", term.value, ", ", nodes_[known.node].id,
-                                 " that of term ", known.term.value));
+    ReportViolation({.kind = Violation::kOtherEntryCommitted,
+                     .node = node.id,
+                     .other = nodes_[known.node].id,
+                     .index = index,
+                     .term = term,
+                     .other_term = known.term});
   }
 }
 
@@ -353,10 +373,12 @@ void SafetyChecker::CheckDurableOnQuorum(const Node& node, LogPosition position)
   }
   const auto commits = [holders](const QuorumConfig& quorum_config) { return quorum_config.IsQuorum(holders); };
   if (std::any_of(node.quorum_configs.begin(), node.quorum_configs.end(), commits)) return;
-  ReportViolation(absl::StrCat("durable on a quorum: ", node.id, " committed index ", position.index.value, " (term ",
-                               position.term.value, ") when ", holders == 0 ? "no node" : "only " + NamesOf(holders),
-                               " had that entry on disk; it needs a quorum of {", ToString(ConfigurationOf(node)),
-                               "}"));
+  ReportViolation({.kind = Violation::kCommittedWithoutQuorum,
+                   .node = node.id,
+                   .index = position.index,
+                   .term = position.term,
+                   .actual = holders == 0 ? "no node" : "only " + NamesOf(holders),
+                   .expected = InBraces(ConfigurationOf(node))});
 }
 
 bool SafetyChecker::AnyHolds(LogPosition position) const {
@@ -380,22 +402,25 @@ void SafetyChecker::OnApplied(int node_index, const Entry& entry, std::optional<
   const uint64_t index = entry.index.value;
   if (index != node.applied.value + 1) {
     return ReportViolation(
-        absl::StrCat("applied in order: ", node.id, " applied index ", index, " after ", node.applied.value));
+        {.kind = Violation::kAppliedOutOfOrder, .node = node.id, .index = entry.index, .other_index = node.applied});
   }
   node.applied = entry.index;
   if (entry.index > node.commit) {
-    return ReportViolation(absl::StrCat("applied only when committed: ", node.id, " applied index ", index,
-                                        ", but its commit index is ", node.commit.value));
+    return ReportViolation({.kind = Violation::kUncommittedEntryApplied,
+                            .node = node.id,
+                            .index = entry.index,
+                            .other_index = node.commit});
   }
   const Committed& known = committed_[index - 1];
   if (known.term != entry.term || known.data != HashOf(entry.data.view())) {
-    return ReportViolation(absl::StrCat("state machine safety: ", node.id, " applied at index ", index,
-                                        " an entry of term ", entry.term.value,
-                                        " other than the committed one of term ", known.term.value));
+    return ReportViolation({.kind = Violation::kOtherEntryApplied,
+                            .node = node.id,
+                            .index = entry.index,
+                            .term = entry.term,
+                            .other_term = known.term});
   }
   if (!AgreesWithOthers(index, state_hash)) {
-    ReportViolation(absl::StrCat("equal states: after index ", index, " the state of ", node.id,
-                                 " differs from that of other nodes"));
+    ReportViolation({.kind = Violation::kStatesDiffer, .node = node.id, .index = entry.index});
   }
 }
 
@@ -409,24 +434,22 @@ bool SafetyChecker::AgreesWithOthers(uint64_t index, std::optional<uint64_t> sta
 
 void SafetyChecker::OnStateOpened(int node_index, Index stored, uint64_t state_hash) {
   if (stored <= highest_commit() && AgreesWithOthers(stored.value, state_hash)) return;
-  ReportViolation(absl::StrCat("stored state: ", nodes_[node_index].id, " restarts with the stored position ",
-                               stored.value, ", but its data is not the state at that index"));
+  ReportViolation({.kind = Violation::kStoredStateDiffers, .node = nodes_[node_index].id, .index = stored});
 }
 
 void SafetyChecker::OnStateLoaded(int node_index, LogPosition at, std::optional<uint64_t> state_hash) {
   Node& node = nodes_[node_index];
   const uint64_t index = at.index.value;
   if (index < node.applied.value) {
-    return ReportViolation(absl::StrCat("applied in order: ", node.id, " loaded the snapshot at index ", index,
-                                        " after applying ", node.applied.value));
+    return ReportViolation(
+        {.kind = Violation::kOlderSnapshotLoaded, .node = node.id, .index = at.index, .other_index = node.applied});
   }
   if (index > committed_.size() || committed_[index - 1].term != at.term) {
-    return ReportViolation(absl::StrCat("snapshot: ", node.id, " loaded the snapshot at index ", index, " (term ",
-                                        at.term.value, "), which does not match the committed log"));
+    return ReportViolation(
+        {.kind = Violation::kUncommittedSnapshotLoaded, .node = node.id, .index = at.index, .term = at.term});
   }
   if (index <= state_hashes_.size() && !AgreesWithOthers(index, state_hash)) {
-    return ReportViolation(absl::StrCat("equal states: the snapshot at index ", index, " that ", node.id,
-                                        " loaded differs from the state of other nodes at that index"));
+    return ReportViolation({.kind = Violation::kLoadedStateDiffers, .node = node.id, .index = at.index});
   }
   node.applied = at.index;
   node.commit = std::max(node.commit, at.index);
@@ -445,11 +468,11 @@ void SafetyChecker::OnClientAcknowledged(LogPosition at, const std::string& comm
       committed_[at.index.value - 1].data == HashOf(command)) {
     return;
   }
-  ReportViolation(absl::StrCat("acknowledged write: a response reported \"", command.substr(0, 200),
-                               "\" as committed at index ", at.index.value, " (term ", at.term.value, "), but ",
-                               committed ? absl::StrCat("the committed entry is another one, of term ",
-                                                        committed_[at.index.value - 1].term.value)
-                                         : std::string("nothing is committed there")));
+  ReportViolation({.kind = committed ? Violation::kOtherEntryAcknowledged : Violation::kUncommittedEntryAcknowledged,
+                   .index = at.index,
+                   .term = at.term,
+                   .other_term = committed ? committed_[at.index.value - 1].term : Term{},
+                   .command = command.substr(0, 200)});
 }
 
 }  // namespace raftly

@@ -2,7 +2,7 @@
 //
 //   SafetyChecker safety_checker(scheduler, SimCluster::Ids(3));
 //   safety_checker.OnStep(0, core);   // called by the nodes' observers and by a tap on their transports
-//   if (!safety_checker.violation().empty()) ...
+//   if (safety_checker.first_violation()) ...
 //
 // It checks the properties of Figure 3 of the paper: Election Safety, Leader Append-Only (through Log Matching), Log
 // Matching, Leader Completeness and State Machine Safety. It also checks that
@@ -26,6 +26,7 @@
 
 #include "chaos/checkers/membership_checker.h"
 #include "chaos/checkers/offset_vector.h"
+#include "chaos/checkers/violation.h"
 #include "chaos/env/sim_scheduler.h"
 #include "raft/storage/wal/wal.h"
 #include "raftly/advanced/raft_core.h"
@@ -64,12 +65,13 @@ class SafetyChecker {
   void OnRetired(int node_index);
   void OnVoteRegained(int node) { nodes_[node].lost_data = false; }
   // Records a violation that another checker has found, and stops the scheduler.
-  void ReportViolation(std::string violation);
+  void ReportViolation(Violation violation);
 
-  // The first violation, or an empty string.
-  const std::string& violation() const { return violation_; }
+  const std::optional<Violation>& first_violation() const { return violation_; }
+  // The text of the first violation, or an empty string.
+  std::string violation() const { return violation_ ? ToString(*violation_) : ""; }
   // Discards the recorded violation, so that the next one is kept.
-  void ForgetViolation() { violation_.clear(); }
+  void ForgetViolation() { violation_.reset(); }
   Index highest_commit() const { return Index{committed_.size()}; }
   // The index at which the log begins: 1, or the index of a restored cluster's first snapshot.
   Index first_index() const { return first_index_; }
@@ -165,7 +167,7 @@ class SafetyChecker {
   // Element i is the hash of the state after index i + 1. A state on disk has a hash only at the end of a batch.
   OffsetVector<std::optional<uint64_t>> state_hashes_;
   Index first_index_{1};
-  std::string violation_;
+  std::optional<Violation> violation_;
 };
 
 }  // namespace raftly

@@ -35,29 +35,28 @@ void ExactlyOnceChecker::Count(const Command& command, bool is_duplicate, Index 
   if (!sum.only_added_to) return;
   const std::string value = machine.Get(command.key).value_or("nothing");
   if (value == std::to_string(sum.value)) return;
-  report_violation_(absl::StrCat(
-      "exactly once: after index ", at.value, " ", command.key, " is ", value,
-      ", but the sum of all additions, counting each Idempotency-Key once, is ", sum.value,
-      is_duplicate ? absl::StrCat("; this command is a retry with Idempotency-Key \"", command.idempotency_key, "\"")
-                   : std::string()));
+  report_violation_({.kind = is_duplicate ? Violation::kAdditionRepeated : Violation::kSumDiffers,
+                     .index = at,
+                     .key = command.key,
+                     .actual = value,
+                     .expected = absl::StrCat(sum.value),
+                     .detail = command.idempotency_key});
 }
 
 void ExactlyOnceChecker::OnResponse(const std::string& command, const WriteOutcome& outcome) {
   if (outcome.kind == WriteOutcome::Kind::kIdempotencyKeyReused) {
-    return report_violation_(
-        absl::StrCat("exactly once: the server reported that another request used the Idempotency-Key of ", command));
+    return report_violation_({.kind = Violation::kIdempotencyKeyMistaken, .command = command});
   }
   if (outcome.kind != WriteOutcome::Kind::kDone) return;
   const uint64_t version = outcome.version.value;
   const uint64_t hash = HashOf(command);
   if (version == 0 || version > command_hashes_.size() || command_hashes_[version - 1] != hash) {
-    return report_violation_(absl::StrCat("versions: a response reported version ", version, " for ", command,
-                                          ", but another command was committed at that index"));
+    return report_violation_({.kind = Violation::kWrongVersion, .index = outcome.version, .command = command});
   }
   const auto first = first_index_by_hash_.find(hash);
   if (first == first_index_by_hash_.end() || first->second == outcome.version) return;
-  report_violation_(absl::StrCat("exactly once: a response reported index ", version, " for ", command, ", but index ",
-                                 first->second.value, " already contains it"));
+  report_violation_(
+      {.kind = Violation::kWriteRepeated, .index = outcome.version, .other_index = first->second, .command = command});
 }
 
 void ExactlyOnceChecker::CheckCounter(const History& history, const std::string& key, const std::string& value) {
@@ -70,8 +69,11 @@ void ExactlyOnceChecker::CheckCounter(const History& history, const std::string&
   }
   const int64_t sum = std::stoll(value);
   if (acknowledged <= sum && sum <= requested) return;
-  report_violation_(absl::StrCat("exactly once: the final value of ", key, " is ", value,
-                                 "; acknowledged additions: ", acknowledged, ", requested additions: ", requested));
+  report_violation_({.kind = Violation::kFinalSumDiffers,
+                     .key = key,
+                     .actual = value,
+                     .expected = absl::StrCat(acknowledged),
+                     .detail = absl::StrCat(requested)});
 }
 
 void ExactlyOnceChecker::OnRestored(const KvMachine& machine, Index index) {

@@ -5,12 +5,12 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <set>
 #include <string>
 
 #include "chaos/checkers/offset_vector.h"
+#include "chaos/checkers/violation.h"
 #include "chaos/kv/history.h"
 #include "chaos/kv/kv_machine.h"
 #include "raftly/types.h"
@@ -20,8 +20,7 @@ namespace raftly {
 
 class ExactlyOnceChecker {
  public:
-  explicit ExactlyOnceChecker(std::function<void(std::string)> report_violation)
-      : report_violation_(std::move(report_violation)) {}
+  explicit ExactlyOnceChecker(OnViolation report_violation) : report_violation_(std::move(report_violation)) {}
 
   // Call this after a node has applied `entry` to `machine`.
   void OnApplied(const Entry& entry, const KvMachine& machine);
@@ -43,7 +42,7 @@ class ExactlyOnceChecker {
   };
   void Count(const Command& command, bool is_duplicate, Index at, const KvMachine& machine);
 
-  const std::function<void(std::string)> report_violation_;
+  const OnViolation report_violation_;
   OffsetVector<uint64_t> command_hashes_;  // element i is the hash of the command committed at index i + 1
   std::set<std::string> seen_idempotency_keys_;
   // Maps a command's hash to the log index at which the command was first committed. Contains only commands that have

@@ -74,8 +74,8 @@ std::vector<Anomaly> CheckFinalGuarantees(const History& history, const std::vec
   return checked;
 }
 
-std::vector<Violation> FindLostWrites(const std::vector<AcknowledgedWrite>& writes, const NodeLogs& logs) {
-  std::vector<Violation> lost;
+std::vector<Counterexample> FindLostWrites(const std::vector<AcknowledgedWrite>& writes, const NodeLogs& logs) {
+  std::vector<Counterexample> lost;
   for (const AcknowledgedWrite& write : writes) {
     std::vector<NodeId> without;
     for (const auto& [node, log] : logs) {
@@ -91,8 +91,8 @@ std::vector<Violation> FindLostWrites(const std::vector<AcknowledgedWrite>& writ
   return lost;
 }
 
-std::vector<Violation> FindDuplicateIndexes(const std::vector<AcknowledgedWrite>& writes) {
-  std::vector<Violation> found;
+std::vector<Counterexample> FindDuplicateIndexes(const std::vector<AcknowledgedWrite>& writes) {
+  std::vector<Counterexample> found;
   std::map<Index, const AcknowledgedWrite*> first;
   for (const AcknowledgedWrite& write : writes) {
     const auto [known, is_first] = first.emplace(write.at.index, &write);
@@ -103,12 +103,12 @@ std::vector<Violation> FindDuplicateIndexes(const std::vector<AcknowledgedWrite>
   return found;
 }
 
-std::vector<Violation> FindLogMismatches(const NodeLogs& logs) {
+std::vector<Counterexample> FindLogMismatches(const NodeLogs& logs) {
   struct Known {
     const Entry* entry;
     NodeId node;
   };
-  std::vector<Violation> found;
+  std::vector<Counterexample> found;
   std::map<LogPosition, Known> known;
   for (const auto& [node, log] : logs) {
     for (const Entry& entry : log) {
@@ -123,10 +123,10 @@ std::vector<Violation> FindLogMismatches(const NodeLogs& logs) {
   return found;
 }
 
-std::vector<Violation> FindLinearizabilityViolations(const History& history) {
+std::vector<Counterexample> FindLinearizabilityViolations(const History& history) {
   LinearizabilityVerdict verdict = CheckLinearizable(history);
   if (verdict.result != Linearizability::kViolated) return {};
-  return {{Printable(verdict.explanation), std::move(verdict.operations)}};
+  return {{Printable(verdict.explanation + verdict.longest_order), std::move(verdict.operations)}};
 }
 
 std::string CommandText(const Entry& entry) {

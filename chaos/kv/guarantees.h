@@ -35,7 +35,7 @@ bool IsInSyncWith(const NodeStatus& leader, const NodeStatus& node);
 // The logs of all members, each with the node's id.
 using NodeLogs = std::vector<std::pair<NodeId, Entries>>;
 
-struct Violation {
+struct Counterexample {
   std::string text;
   std::vector<size_t> operations;  // the client operations that prove the violation, as positions in the history
 };
@@ -43,7 +43,7 @@ struct Violation {
 // The violations of one guarantee.
 struct Anomaly {
   Guarantee guarantee;
-  std::vector<Violation> evidence;
+  std::vector<Counterexample> evidence;
 };
 
 // The checks at the end of every scripted run, in the lab and in the scenarios. Returns one element for each guarantee
@@ -54,10 +54,10 @@ std::vector<Anomaly> CheckFinalGuarantees(const History& history, const std::vec
 // Each Find function below checks one guarantee and returns its violations. `logs` must be the logs of all
 // members, collected after all faults have ended and all nodes have caught up. A write whose index precedes the first
 // entry of a log is assumed to be in that node's snapshot.
-std::vector<Violation> FindLostWrites(const std::vector<AcknowledgedWrite>& writes, const NodeLogs& logs);
-std::vector<Violation> FindDuplicateIndexes(const std::vector<AcknowledgedWrite>& writes);
-std::vector<Violation> FindLogMismatches(const NodeLogs& logs);
-std::vector<Violation> FindLinearizabilityViolations(const History& history);
+std::vector<Counterexample> FindLostWrites(const std::vector<AcknowledgedWrite>& writes, const NodeLogs& logs);
+std::vector<Counterexample> FindDuplicateIndexes(const std::vector<AcknowledgedWrite>& writes);
+std::vector<Counterexample> FindLogMismatches(const NodeLogs& logs);
+std::vector<Counterexample> FindLinearizabilityViolations(const History& history);
 
 // Describes the entry's command, for example `put k=v`. Unprintable bytes are escaped.
 std::string CommandText(const Entry& entry);

@@ -6,6 +6,7 @@
 #include <variant>
 
 #include "absl/strings/str_cat.h"
+#include "chaos/checkers/violation.h"
 #include "chaos/kv/early_conditions.h"
 #include "chaos/kv/kv_linearizability.h"
 #include "chaos/kv/requests.h"
@@ -19,7 +20,7 @@ namespace {
 using namespace std::chrono_literals;
 
 absl::Status MalformedResponse(const absl::Status& why) {
-  return absl::DataLossError(absl::StrCat("responses: ", why.message()));
+  return ViolationError({.kind = Violation::kMalformedResponse, .detail = std::string(why.message())});
 }
 
 }  // namespace
@@ -28,11 +29,11 @@ KvApplication::KvApplication(const sim::Profile& profile, const Protections& pro
     : protections_(protections),
       features_(ChooseFeatures(profile)),
       workload_(profile, features_.shares),
-      exactly_once_([this](const std::string& violation) { violation_.Update(absl::InternalError(violation)); }),
-      watches_([this](const std::string& violation) { violation_.Update(absl::InternalError(violation)); }),
+      exactly_once_([this](const Violation& violation) { violation_.Update(ViolationError(violation)); }),
+      watches_([this](const Violation& violation) { violation_.Update(ViolationError(violation)); }),
       leases_(profile.clock_drift_ppm),
       repeating_caller_(Mix64(profile.seed ^ 0x2e9ea7), features_.saved_responses.ttl_ms * 1ms, features_.clock_every,
-                        [this](const std::string& violation) { violation_.Update(absl::InternalError(violation)); }) {}
+                        [this](const Violation& violation) { violation_.Update(ViolationError(violation)); }) {}
 
 KvApplication::Features KvApplication::ChooseFeatures(const sim::Profile& profile) {
   Features features;
@@ -91,8 +92,7 @@ absl::Status KvApplication::OnCompleted(const sim::Operation& completed) {
   if (completed.outcome == sim::Operation::Outcome::kOk) {
     const absl::StatusOr<WriteOutcome> answer = DecodeOutcome(completed.response, completed.index.value_or(Index{}));
     if (answer.ok() && answer->kind == WriteOutcome::Kind::kTooLate) {
-      return absl::InternalError(absl::StrCat("exactly once: the cluster refused ", completed.request.command,
-                                              " as too late, although its record cannot have expired yet"));
+      return ViolationError({.kind = Violation::kRefusedAsTooLate, .command = completed.request.command});
     }
     const absl::Status taken = answer.ok() ? TakeAnswer(*answer, operation) : answer.status();
     if (!taken.ok()) return MalformedResponse(taken);

@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "chaos/checkers/violation.h"
 
 namespace raftly {
 namespace {
@@ -14,18 +15,19 @@ bool HasLease(const KvMachine& machine, LeaseId id) { return machine.store().Fin
 
 // Checks that the entry at `at` has deleted `keys` and changed nothing else, both for readers and for watchers.
 absl::Status CheckDeleted(const std::set<std::string>& keys, Index at, const KvMachine& machine) {
-  const auto violation = [&](const std::string& what) {
-    return absl::InternalError(absl::StrCat("lease: the leases that end at index ", at.value, " have the keys [",
-                                            absl::StrJoin(keys, ", "), "], but ", what));
-  };
   for (const std::string& key : keys) {
-    if (machine.Find(key)) return violation(key + " still exists");
+    if (machine.Find(key))
+      return ViolationError(
+          {.kind = Violation::kKeyOutlivesLease, .index = at, .key = key, .expected = absl::StrJoin(keys, ", ")});
   }
   std::vector<std::string> seen;
   for (const Change& change : machine.ChangesAt(at))
     seen.push_back(change.value ? "a put of " + change.key : change.key);
   if (std::ranges::equal(seen, keys)) return absl::OkStatus();
-  return violation(absl::StrCat("watchers see [", absl::StrJoin(seen, ", "), "]"));
+  return ViolationError({.kind = Violation::kLeaseEndMisreported,
+                         .index = at,
+                         .actual = absl::StrJoin(seen, ", "),
+                         .expected = absl::StrJoin(keys, ", ")});
 }
 
 }  // namespace
@@ -76,9 +78,9 @@ absl::Status LeaseChecker::OnCompleted(const Operation& operation) {
   // The linearizability checker accepts that a lease is gone at any time, so this claim must be checked here.
   if (operation.no_such_lease && !live_.contains(id)) return absl::OkStatus();
   if (operation.no_such_lease || !leases_.contains(id)) {
-    return absl::InternalError(absl::StrCat("lease: lease ", id.value,
-                                            live_.contains(id) ? " exists" : " does not exist", ", which contradicts ",
-                                            ToString(operation)));
+    return ViolationError({.kind = live_.contains(id) ? Violation::kLiveLeaseDenied : Violation::kAbsentLeaseRenewed,
+                           .number = id.value,
+                           .command = ToString(operation)});
   }
   // The response may arrive after the lease has expired.
   leases_.at(id).renewed = std::max(leases_.at(id).renewed, std::optional(operation.invoked));
@@ -90,11 +92,8 @@ absl::Status LeaseChecker::CheckDuration(LeaseId id) const {
   if (!lease.renewed || !lease.expired) return absl::OkStatus();
   const Duration lasted = *lease.expired - *lease.renewed;
   if (lasted + lease.ttl * clock_drift_ppm_ / 1'000'000 >= lease.ttl) return absl::OkStatus();
-  constexpr std::chrono::milliseconds kMillisecond(1);
-  return absl::InternalError(
-      absl::StrCat("lease: lease ", id.value, " expired ", lasted / kMillisecond,
-                   " ms after a client sent its last acknowledged request, but its time to live is ",
-                   lease.ttl / kMillisecond, " ms"));
+  return ViolationError(
+      {.kind = Violation::kLeaseExpiredEarly, .number = id.value, .time = lasted, .limit = lease.ttl});
 }
 
 void LeaseChecker::OnRestored(const KvMachine& machine) {

@@ -1,6 +1,5 @@
 #include "chaos/kv/repeating_caller.h"
 
-#include "absl/strings/str_cat.h"
 #include "chaos/kv/requests.h"
 #include "server/kv/store/command.h"
 #include "server/kv/store/outcome.h"
@@ -41,7 +40,7 @@ void RepeatingCaller::SendIfDue(RaftNode& node, EventLoop& loop, Time now) {
 void RepeatingCaller::OnResponse(const std::string& command, const Applied& applied) {
   const absl::StatusOr<WriteOutcome> outcome = DecodeOutcome(applied.result, applied.at.index);
   if (outcome.ok() && outcome->version == applied.at.index)
-    report_(absl::StrCat("exactly once: index ", applied.at.index.value, " has applied a repeated call: ", command));
+    report_({.kind = Violation::kLateCallRepeated, .index = applied.at.index, .command = command});
   if (!call_ || call_->command != command || std::exchange(call_->recognized, true)) return;
   call_->due += time_to_live_ + random_.Between(Duration(0), 2 * clock_every_);
   call_->in_flight = false;

@@ -8,6 +8,7 @@
 #include <string>
 #include <utility>
 
+#include "chaos/checkers/violation.h"
 #include "chaos/kv/history.h"
 #include "raft/node/raft_node.h"
 #include "raftly/sim/random.h"
@@ -17,7 +18,7 @@ namespace raftly {
 class RepeatingCaller {
  public:
   // Records expire between `time_to_live` and `time_to_live` + 2 * `clock_every` after their write.
-  RepeatingCaller(uint64_t seed, Duration time_to_live, Duration clock_every, std::function<void(std::string)> report)
+  RepeatingCaller(uint64_t seed, Duration time_to_live, Duration clock_every, OnViolation report)
       : random_(seed), time_to_live_(time_to_live), clock_every_(clock_every), report_(std::move(report)) {}
 
   // Offers a write that has just succeeded. `seen` is the index that a client would get now.
@@ -40,7 +41,7 @@ class RepeatingCaller {
   Random random_;
   const Duration time_to_live_;
   const Duration clock_every_;
-  const std::function<void(std::string)> report_;
+  const OnViolation report_;
   std::optional<Call> call_;
 };
 

@@ -1,7 +1,5 @@
 #include "chaos/kv/watch_checker.h"
 
-#include "absl/strings/str_cat.h"
-
 namespace raftly {
 namespace {
 
@@ -41,24 +39,20 @@ void WatchChecker::OnApplied(int node_index, const Entry& entry, const KvMachine
   // Check that a watch client ends up with the same data as the node. `copy_` is the data of such a client, built from
   // the reported changes. Compare only once per kCompareEvery entries, and only if both are at the same log position.
   if (next_ != end || entry.index.value % kCompareEvery != 0 || copy_ == ListOf(machine)) return;
-  report_violation_(
-      absl::StrCat("watch: after index ", entry.index.value,
-                   " a client that follows all changes has other keys, values or versions than the node"));
+  report_violation_({.kind = Violation::kWatcherDiffers, .index = entry.index});
   copy_ = ListOf(machine);
 }
 
 void WatchChecker::Receive(const Change& change) {
   ++changes_received_;
   if (PositionBefore(change) < next_) {
-    report_violation_(absl::StrCat("watch: a change of ", change.key, " at index ", change.index.value,
-                                   " was delivered twice or out of order"));
+    report_violation_({.kind = Violation::kChangeOutOfOrder, .index = change.index, .key = change.key});
   }
   next_ = PositionAfter(change);
   if (change.value) {
     copy_[change.key] = {std::string(change.value->view()), change.index};
   } else if (copy_.erase(change.key) == 0) {
-    report_violation_(absl::StrCat("watch: ", change.key, " was reported as deleted at index ", change.index.value,
-                                   ", but did not exist"));
+    report_violation_({.kind = Violation::kAbsentKeyDeleted, .index = change.index, .key = change.key});
   }
 }
 

@@ -5,11 +5,11 @@
 // as a real client would.
 #pragma once
 
-#include <functional>
 #include <map>
 #include <string>
 #include <utility>
 
+#include "chaos/checkers/violation.h"
 #include "chaos/kv/kv_machine.h"
 #include "raftly/types.h"
 #include "server/kv/store/change_log.h"
@@ -18,8 +18,7 @@ namespace raftly {
 
 class WatchChecker {
  public:
-  explicit WatchChecker(std::function<void(std::string)> report_violation)
-      : report_violation_(std::move(report_violation)) {}
+  explicit WatchChecker(OnViolation report_violation) : report_violation_(std::move(report_violation)) {}
 
   // Call this after a node has applied `entry` to its state machine, `machine`.
   void OnApplied(int node_index, const Entry& entry, const KvMachine& machine);
@@ -32,7 +31,7 @@ class WatchChecker {
   void Receive(const Change& change);
   bool FollowsNode(int node_index);
 
-  const std::function<void(std::string)> report_violation_;
+  const OnViolation report_violation_;
   ChangePosition next_{Index{1}};
   Copy copy_;
   uint64_t changes_received_ = 0;

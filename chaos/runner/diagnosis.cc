@@ -201,7 +201,7 @@ class StateDiagnosis {
   const SnapshotProbe probe_;
   const ObservedState& last_ = evidence_.suspects.front();
   const uint64_t index_ = last_.index.value;
-  Finding finding_{.text = evidence_.simulation.violation};
+  Finding finding_{.text = evidence_.simulation.violation, .violation = evidence_.simulation.first_violation};
   Diagnosis diagnosis_;
 };
 
@@ -296,13 +296,15 @@ Diagnosis Diagnose(AnyApplication& application, const Evidence& evidence) {
   const Finding finding{.text = violation,
                         .events = {evidence.end.event},
                         .headline = is_liveness ? "The cluster makes no progress, although it should."
-                                                : absl::StrCat("A check fails: ", Printable(violation), ".")};
+                                                : absl::StrCat("A check fails: ", Printable(violation), "."),
+                        .violation = evidence.simulation.first_violation};
   const Guarantee& guarantee = is_liveness ? kProgress : kOtherChecks;
   Diagnosis diagnosis{.verdicts = {{guarantee.name, guarantee.rule, finding}}};
   // An application that breaks the rules of the interface, for example with an endless snapshot, cannot be probed.
   // The simulation itself has advice about files and reads.
-  const bool is_explained = violation.starts_with("stored state:") || violation.starts_with("reads after Load:");
-  if (!violation.starts_with("application:") && !is_explained)
+  const Property property = finding.violation->property();
+  const bool is_explained = property == properties::kStoredState || property == properties::kReadsAfterLoad;
+  if (property != properties::kApplication && !is_explained)
     diagnosis.advice = AdviceAboutSnapshots(application, evidence);
   return diagnosis;
 }

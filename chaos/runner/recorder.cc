@@ -116,8 +116,7 @@ class Recorder : public Trace {
   void OnFinished(const SimulationResult& result) override {
     evidence_.simulation = result;
     evidence_.end = Next();
-    if (result.verdict != Verdict::kPassed)
-      Add(EventType::kFinding, {{field::kChecker, "simulator"}, {field::kText, result.violation}});
+    if (result.first_violation) AddFinding("simulator", *result.first_violation);
     for (const uint64_t number : result.contradicting) {
       for (const size_t event : events_of_operation_[number]) evidence_.contradicting_events.push_back(event);
     }
@@ -164,8 +163,9 @@ class Recorder : public Trace {
                 {field::kState, values}});
 
     const ObservedState& first = evidence_.first_states.try_emplace(at.index, state).first->second;
-    const std::string& violation = cluster_->safety_checker().violation();
-    const bool about_state = violation.starts_with("equal states") || violation.starts_with("invariant");
+    const std::optional<Violation>& violation = cluster_->safety_checker().first_violation();
+    const bool about_state = violation && (violation->property() == properties::kEqualStates ||
+                                           violation->property() == properties::kInvariant);
     if (!about_state || !evidence_.suspects.empty()) return;
     evidence_.suspects = {state};
     if (first.digest != state.digest) evidence_.suspects.push_back(first);

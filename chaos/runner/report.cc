@@ -102,11 +102,13 @@ nlohmann::ordered_json ReportAsJson(const SeedFailure& failure, const Diagnosis&
 }  // namespace
 
 void ExplainFailure(const ApplicationFactory& application, const RunOptions& options, SeedFailure& failure,
-                    std::ostream& out) {
+                    const std::optional<Violation>& violation, std::ostream& out) {
   // The story replaces the checker's list of the operations that precede a violation of linearizability.
-  const std::string violation =
-      Printable(failure.violation.substr(0, failure.violation.find("\n  after the longest order")));
-  for (const auto line : absl::StrSplit(violation, '\n')) {
+  std::string text = failure.violation;
+  if (violation && violation->kind == Violation::kNotLinearizable && failure.kind == ExitCode::kSafety)
+    text.resize(text.size() - violation->context.size());
+  text = Printable(text);
+  for (const auto line : absl::StrSplit(text, '\n')) {
     out << Wrapped(absl::StartsWith(line, "    ") ? "    " : "  ", std::string(line));
   }
   out << "  reproduce: " << failure.replay << "\n" << std::endl;

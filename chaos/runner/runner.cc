@@ -145,7 +145,7 @@ class SeedRunner {
       out_ << absl::StrFormat("seed %d: hash %016x of %d events\n", seed, result.hash, result.events);
     for (const std::string& line : result.trace) out_ << "  " << line << "\n";
     if (outcome.failure) {
-      Explain(report_.failures.emplace_back(std::move(*outcome.failure)));
+      Explain(report_.failures.emplace_back(std::move(*outcome.failure)), result.first_violation);
     } else {
       ++report_.passed;
     }
@@ -154,13 +154,13 @@ class SeedRunner {
                                  InSeconds(simulated_)));
   }
 
-  void Explain(SeedFailure& failure) {
+  void Explain(SeedFailure& failure, const std::optional<Violation>& violation) {
     const CrashNotice notice = NoticeFor(failure.seed);
     failure.replay = ReplayCommand(failure.seed, options_);
     if (SeverityOf(failure.kind) > SeverityOf(report_.exit_code)) report_.exit_code = failure.kind;
     out_ << "FAILED seed " << failure.seed << " (" << NameOfKind(failure.kind) << ")" << std::endl;
     options_.explain ? options_.explain(options_, failure, out_)
-                     : ExplainFailure(application_, options_, failure, out_);
+                     : ExplainFailure(application_, options_, failure, violation, out_);
   }
 
   void ShowProgress(const std::string& text) const {

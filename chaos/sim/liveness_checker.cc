@@ -30,7 +30,7 @@ Duration TimeoutFor(const Settings& settings) {
 }  // namespace
 
 LivenessChecker::LivenessChecker(SimScheduler& scheduler, SimCluster& cluster, const Settings& settings,
-                                 std::function<void(std::string)> report_violation)
+                                 OnViolation report_violation)
     : scheduler_(scheduler),
       cluster_(cluster),
       timeout_(TimeoutFor(settings)),
@@ -103,9 +103,7 @@ void LivenessChecker::Check(Majority& majority) {
   ended_ = true;
   std::string names;
   for (const int node : majority.nodes) absl::StrAppend(&names, names.empty() ? "" : ", ", cluster_.id(node));
-  report_violation_(absl::StrCat("liveness: ", names,
-                                 " are a majority of healthy, connected nodes, but have made no progress for ",
-                                 timeout_ / 1ms, " ms"));
+  report_violation_({.kind = Violation::kNoProgress, .time = timeout_, .actual = names});
 }
 
 void LivenessChecker::SampleNodes() {

@@ -1,6 +1,6 @@
 // Checks that a majority of healthy, connected nodes keeps committing entries, whatever faults the other nodes have.
 //
-//   LivenessChecker progress(scheduler, cluster, settings, [](std::string violation) { ... });
+//   LivenessChecker progress(scheduler, cluster, settings, [](Violation violation) { ... });
 //   progress.Begin();
 //
 // A node is healthy if it is running, may vote, and has a working disk with free space. Nodes are connected if all
@@ -9,10 +9,10 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <string>
 #include <vector>
 
+#include "chaos/checkers/violation.h"
 #include "chaos/sim/sim_cluster.h"
 
 namespace raftly {
@@ -21,8 +21,7 @@ class LivenessChecker {
  public:
   // Calls `report_violation` at most once, with a description in one sentence. `scheduler` and `cluster` must outlive
   // the checker.
-  LivenessChecker(SimScheduler& scheduler, SimCluster& cluster, const Settings& settings,
-                  std::function<void(std::string violation)> report_violation);
+  LivenessChecker(SimScheduler& scheduler, SimCluster& cluster, const Settings& settings, OnViolation report_violation);
 
   void Begin() { Check(); }
   void End() { ended_ = true; }
@@ -53,7 +52,7 @@ class LivenessChecker {
   SimScheduler& scheduler_;
   SimCluster& cluster_;
   const Duration timeout_;
-  const std::function<void(std::string)> report_violation_;
+  const OnViolation report_violation_;
   std::vector<QuorumConfig> active_configs_;
   std::vector<Majority> majorities_;
   // connected_to_[i] is the set of healthy nodes that can exchange messages with node i in both directions, including

@@ -73,9 +73,10 @@ void Restores::DownloadBackup(int node, Index index, Index committed_before) {
   if (!file.ok()) return;
   cluster_.LogTrace(absl::StrCat(cluster_.id(node), " provides a backup at index ", index.value));
   if (index < committed_before) {
-    return cluster_.ReportViolation(absl::StrCat("backup: the backup from ", cluster_.id(node), " ends at index ",
-                                                 index.value, ", but index ", committed_before.value,
-                                                 " was committed before the request"));
+    return cluster_.ReportViolation({.kind = Violation::kBackupOutdated,
+                                     .node = cluster_.id(node),
+                                     .index = index,
+                                     .other_index = committed_before});
   }
   if (const std::optional<uint64_t> digest = safety_checker_.StateHashAt(index))
     backup_ = {.file = *std::move(file), .index = index, .digest = *digest};
@@ -130,7 +131,7 @@ class Restores::OldNode final : public StrayNode {
   ReplyFn ExpectRejection(const std::string& receiver, const std::string& sender, ReplyFn done) {
     return [this, receiver, sender, done = std::move(done)](absl::StatusOr<Reply>&& reply) mutable {
       if (IsAcceptance(reply))
-        cluster_.ReportViolation(absl::StrCat("restore: ", receiver, " accepted a request from ", sender));
+        cluster_.ReportViolation({.kind = Violation::kOtherClusterAdmitted, .node = receiver, .other = sender});
       done(std::move(reply));
     };
   }
@@ -161,7 +162,7 @@ bool Restores::Restore(const Remains& remains) {
   status.Update(cluster_.disk(0).SyncDirectory(request_->directory));
   if (status.ok()) status = CheckRestoredState(remains);
   if (!status.ok()) {
-    cluster_.ReportViolation(absl::StrCat("restore: ", status.message()));
+    cluster_.ReportViolation({.kind = Violation::kRestoreFailed, .detail = std::string(status.message())});
     return false;
   }
   for (const auto& [node, files] : remains.nodes) {

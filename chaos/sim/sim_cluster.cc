@@ -142,8 +142,8 @@ void SimCluster::Start(int node) {
     LogTrace(absl::StrCat(ids_[node], " does not start: ", started.ToString()));
     EndRun(node, machine.disk.dying() ? SimDisk::Crash::kPower : SimDisk::Crash::kProcess);
     if (absl::IsFailedPrecondition(started)) {
-      return safety_checker_.ReportViolation(absl::StrCat(
-          "identity: a node rejected its data directory, which no fault had changed: ", started.message()));
+      return safety_checker_.ReportViolation(
+          {.kind = Violation::kOwnDirectoryRejected, .detail = std::string(started.message())});
     }
     if (!absl::IsDataLoss(started)) return ended_ ? ended_(node) : void();
     CheckGivingUp(node, started);
@@ -259,8 +259,7 @@ void SimCluster::OnRepair(NodeRun& run, const RepairEvent& event) {
     case RepairEvent::Phase::kBegun:
       LogTrace(absl::StrCat(id, " repairs its log: ", event.text));
       if (!machine.damaged)
-        safety_checker_.ReportViolation(
-            absl::StrCat("recovery: a log is corrupt, although no fault corrupted it: ", event.text));
+        safety_checker_.ReportViolation({.kind = Violation::kLogCorruptWithoutFault, .detail = event.text});
       if (event.new_incarnation) {
         CheckGivingUpVote(run.index);
         machine.lost_directory = true;
@@ -467,8 +466,7 @@ void SimCluster::CheckAdmission(int node) {
           // The node must reject a non-member: it must return an error or a reply with term 0. Skip the check if the
           // node has stopped or its member list has changed since the request was sent.
           if (!reply.ok() || !std::get<VoteReply>(*reply).term || !up(node) || status(node).members != members) return;
-          ReportViolation(absl::StrCat("admission: ", ids_[node], " accepted a request from ", ids_[intruder],
-                                       ", which is not a member"));
+          ReportViolation({.kind = Violation::kStrangerAdmitted, .node = ids_[node], .other = ids_[intruder]});
         });
   }
 }
@@ -614,15 +612,15 @@ bool SimCluster::CanBeRepaired(int node) {
 // A node may stop repairing only if copies are missing, or if it may have lost its vote.
 void SimCluster::CheckGivingUp(int node, const absl::Status& why) {
   if (!machines_[node]->damaged) {
-    return ReportViolation(absl::StrCat("recovery: a log is corrupt, although no fault corrupted it: ", why.message()));
+    return ReportViolation({.kind = Violation::kLogCorruptWithoutFault, .detail = std::string(why.message())});
   }
   if (!CanBeRepaired(node) || FindSurvivingData(disk(node), ConfigOf(node).data_dir).end_is_unknown) return;
-  ReportViolation(absl::StrCat("recovery: ", id(node), " gives up, although intact copies exist: ", why.message()));
+  ReportViolation({.kind = Violation::kRepairAbandoned, .node = id(node), .detail = std::string(why.message())});
 }
 
 void SimCluster::CheckGivingUpVote(int node) {
   if (FindSurvivingData(disk(node), ConfigOf(node).data_dir).end_is_unknown) return;
-  ReportViolation(absl::StrCat("recovery: ", id(node), " gives up its vote, although raft.end shows it"));
+  ReportViolation({.kind = Violation::kVoteAbandoned, .node = id(node)});
 }
 
 bool SimCluster::HasTooFewCopies() {
@@ -685,7 +683,7 @@ void SimCluster::Read(int node, const std::string& query, Duration timeout, Read
 }
 
 void SimCluster::Require(const absl::Status& status) {
-  if (!status.ok()) ReportViolation(status.message().empty() ? status.ToString() : std::string(status.message()));
+  if (!status.ok()) ReportViolation(ViolationOf(status));
 }
 
 void SimCluster::CheckFinalState(const sim::History& history) {

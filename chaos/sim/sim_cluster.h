@@ -205,7 +205,7 @@ class SimCluster {
   // Runs Application::CheckFinalState on a node that has applied all committed entries, if there is such a node.
   void CheckFinalState(const sim::History& history);
   // Fails the run with a safety violation.
-  void ReportViolation(std::string violation) { safety_checker_.ReportViolation(std::move(violation)); }
+  void ReportViolation(Violation violation) { safety_checker_.ReportViolation(std::move(violation)); }
   // Fails the run with the status's message, unless the status is OK.
   void Require(const absl::Status& status);
 

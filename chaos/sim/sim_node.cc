@@ -134,7 +134,7 @@ void SimCluster::Observer::OnApplied(const Entry& entry) {
   run_.has_applied = true;
   if (IsStateAt(*run_.machine, entry.index)) {
     cluster_.safety_checker_.OnApplied(run_.index, entry, cluster_.application_.Digest(*run_.machine));
-    CheckInvariants("after index", entry.index);
+    CheckInvariants(Violation::kInvariantBrokenByEntry, entry.index);
     cluster_.Require(cluster_.application_.OnApplied(run_.index, entry, *run_.machine));
   } else {
     cluster_.safety_checker_.OnApplied(run_.index, entry, std::nullopt);
@@ -149,7 +149,7 @@ void SimCluster::Observer::On(const StateLoaded& event) {
   if (!IsStateAt(*run_.machine, event.at.index))
     return cluster_.safety_checker_.OnStateLoaded(run_.index, event.at, std::nullopt);
   cluster_.safety_checker_.OnStateLoaded(run_.index, event.at, cluster_.application_.Digest(*run_.machine));
-  CheckInvariants("after loading the snapshot at index", event.at.index);
+  CheckInvariants(Violation::kInvariantBrokenBySnapshot, event.at.index);
   if (cluster_.observer_ != nullptr) cluster_.observer_->OnStateLoaded(run_.index, event.at, *run_.machine);
   if (run_.has_applied && !cluster_.recent_queries_.empty()) CompareReadsWithCopy(event.at.index);
 }
@@ -159,28 +159,31 @@ void SimCluster::Observer::On(const StateLoaded& event) {
 void SimCluster::Observer::CompareReadsWithCopy(Index loaded) {
   sim::AnyApplication& application = cluster_.application_;
   const std::unique_ptr<RawStateMachine> copy = CopyMachine(application, *run_.machine, loaded);
-  if (copy == nullptr)
-    return cluster_.ReportViolation("snapshot: on a new node, Load fails with what Save has returned");
+  if (copy == nullptr) return cluster_.ReportViolation({.kind = Violation::kSnapshotNotLoadable});
   for (const std::string& query : cluster_.recent_queries_) {
     const std::string ours = application.Read(*run_.machine, query), expected = application.Read(*copy, query);
     if (ours == expected) continue;
-    return cluster_.ReportViolation(absl::StrCat("reads after Load: ", cluster_.id(run_.index),
-                                                 " has loaded the snapshot at index ", loaded.value, ", and answers \"",
-                                                 query, "\" with \"", ours, "\" instead of \"", expected, "\""));
+    return cluster_.ReportViolation({.kind = Violation::kReadDiffersAfterLoad,
+                                     .node = cluster_.id(run_.index),
+                                     .index = loaded,
+                                     .command = query,
+                                     .actual = ours,
+                                     .expected = expected});
   }
 }
 
 void SimCluster::Observer::On(const StateOutdated& event) {
-  cluster_.ReportViolation(absl::StrCat("stored state: ", cluster_.id(run_.index), " restarts with the state at index ",
-                                        event.stored.value, ", although index ", event.synced.value,
-                                        " had been synced"));
+  cluster_.ReportViolation({.kind = Violation::kSyncedStateLost,
+                            .node = cluster_.id(run_.index),
+                            .index = event.stored,
+                            .other_index = event.synced});
 }
 
-void SimCluster::Observer::CheckInvariants(const char* when, Index index) {
+void SimCluster::Observer::CheckInvariants(Violation::Kind kind, Index index) {
   const absl::Status status = cluster_.application_.CheckInvariants(*run_.machine);
   if (status.ok()) return;
   cluster_.ReportViolation(
-      absl::StrCat("invariant: on ", cluster_.id(run_.index), " ", when, " ", index.value, ": ", status.message()));
+      {.kind = kind, .node = cluster_.id(run_.index), .index = index, .detail = std::string(status.message())});
 }
 
 void SimCluster::Observer::On(const SnapshotAttempted& event) {
@@ -190,16 +193,16 @@ void SimCluster::Observer::On(const SnapshotAttempted& event) {
 
 void SimCluster::Observer::On(const SnapshotDamaged& event) {
   if (cluster_.machines_[run_.index]->damaged) return;
-  cluster_.safety_checker_.ReportViolation(
-      absl::StrCat("snapshot: a snapshot is corrupt, although no fault corrupted it: ", event.why.message()));
+  cluster_.safety_checker_.ReportViolation({.kind = Violation::kSnapshotCorruptWithoutFault,
+                                            .node = cluster_.id(run_.index),
+                                            .detail = std::string(event.why.message())});
 }
 
 void SimCluster::Observer::On(const ClusterIdLearned& event) {
   if (!run_.alive) return;
   if (cluster_.cluster_id_.empty()) cluster_.cluster_id_ = event.cluster_id;
   if (event.cluster_id != cluster_.cluster_id_) {
-    cluster_.safety_checker_.ReportViolation(
-        absl::StrCat("identity: ", cluster_.id(run_.index), " has a different cluster id than the other nodes"));
+    cluster_.safety_checker_.ReportViolation({.kind = Violation::kClusterIdsDiffer, .node = cluster_.id(run_.index)});
   }
 }
 
@@ -209,7 +212,7 @@ void SimCluster::Observer::On(const OldCopyFound& event) {
   const Machine& machine = *cluster_.machines_[run_.index];
   if (machine.old_copy || machine.lost_directory || machine.damaged) return;
   if (!AllOn(cluster_.settings_.protections, Protection::Kind::kProtocolSafety)) return;
-  cluster_.ReportViolation("old copy: no fault has set the node back, but it reports that " + event.evidence);
+  cluster_.ReportViolation({.kind = Violation::kOldCopyImagined, .detail = event.evidence});
 }
 
 void SimCluster::Observer::On(const Corruption& corruption) {
@@ -219,14 +222,14 @@ void SimCluster::Observer::On(const Corruption& corruption) {
   if (cluster_.observer_ != nullptr) cluster_.observer_->OnCorruption(run_.index, corruption);
   const bool in_memory = corruption.place == Corruption::Place::kState;
   if (in_memory ? run_.memory_was_flipped : cluster_.machines_[run_.index]->damaged) return;
-  cluster_.ReportViolation(absl::StrCat("recovery: although no fault corrupted it, ", what));
+  cluster_.ReportViolation({.kind = Violation::kDataCorruptWithoutFault, .detail = what});
 }
 
 void SimCluster::Observer::On(const RepairEvent& event) { cluster_.OnRepair(run_, event); }
 
 void SimCluster::Observer::On(const FatalError& event) {
   if (run_.alive && absl::IsAlreadyExists(event.why))
-    cluster_.ReportViolation("clone: the original stops: " + event.why.ToString());
+    cluster_.ReportViolation({.kind = Violation::kOriginalStops, .detail = event.why.ToString()});
   cluster_.OnFatal(run_, event.why);
 }
 
@@ -249,8 +252,7 @@ SimCluster::Tap::VoteOrAck SimCluster::Tap::VoteOrAckFor(const Request& request)
 void SimCluster::Tap::Check(const VoteOrAck& vote_or_ack, const Reply& reply) {
   if (!run_.alive || !vote_or_ack.binds) return;
   if (cluster_.ActsAsOldCopy(run_.index)) {
-    return cluster_.ReportViolation(
-        absl::StrCat("old copy: ", cluster_.id(run_.index), " answers as if it had forgotten nothing"));
+    return cluster_.ReportViolation({.kind = Violation::kOldCopyUnnoticed, .node = cluster_.id(run_.index)});
   }
   if (vote_or_ack.is_vote) {
     const auto* vote = std::get_if<VoteReply>(&reply);
@@ -324,7 +326,7 @@ SimCluster::NodeRun::NodeRun(SimCluster& cluster, int node_index, uint64_t numbe
       files(cluster.machines_[node_index]->disk.OpenForProcess()),
       machine(cluster.application_.NewStateMachine()),
       checked_machine(*machine, cluster.id(node_index),
-                      [this, &cluster](std::string violation) {
+                      [this, &cluster](Violation violation) {
                         // Blame the application only if the protocol is safe. Otherwise Raft itself can give the
                         // state machine a corrupt snapshot.
                         if (alive && AllOn(cluster.settings_.protections, Protection::Kind::kProtocolSafety))
@@ -366,8 +368,7 @@ CheckedMachine& SimCluster::NodeRun::OpenMachine(SimCluster& cluster) {
   if (!stored) {
     if (cluster.application_.Digest(*machine) == cluster.application_.Digest(*NewScratchMachine(cluster.application_)))
       return checked_machine;
-    cluster.ReportViolation(
-        absl::StrCat("stored state: ", cluster.id(index), " restarts with data, but Open returns no stored position"));
+    cluster.ReportViolation({.kind = Violation::kStoredPositionMissing, .node = cluster.id(index)});
     return checked_machine;
   }
   cluster.LogTrace(absl::StrCat(cluster.id(index), " finds its state at index ", stored.value));

@@ -43,7 +43,7 @@ class SimCluster::Observer : public NodeObserver {
   void On(const FatalError& event);
   void On(const auto&) {}
 
-  void CheckInvariants(const char* when, Index index);
+  void CheckInvariants(Violation::Kind kind, Index index);
   void CompareReadsWithCopy(Index loaded);
 
   SimCluster& cluster_;

@@ -28,6 +28,15 @@ constexpr int kRounds = 1000;
 // its members have kept up for this many rounds in a row.
 constexpr int kRoundsOfKeepingUp = 20;
 
+// With nullopt, the run has passed.
+void SetViolation(SimulationResult& result, std::optional<Violation> violation) {
+  result.verdict = !violation                                       ? Verdict::kPassed
+                   : violation->property() == properties::kLiveness ? Verdict::kLiveness
+                                                                    : Verdict::kSafety;
+  result.violation = violation ? ToString(*violation) : "";
+  result.first_violation = std::move(violation);
+}
+
 class SimulationRun {
  public:
   SimulationRun(sim::AnyApplication& application, const SimulationOptions& options, const Settings& settings)
@@ -40,8 +49,9 @@ class SimulationRun {
                  Tracer(options.trace)),
         workload_(scheduler_, cluster_, settings),
         nemesis_(scheduler_, cluster_, settings, options.seed),
-        progress_(scheduler_, cluster_, settings, [this](std::string violation) {
-          Fail(Verdict::kLiveness, std::move(violation) + DescribeNodes());
+        progress_(scheduler_, cluster_, settings, [this](Violation violation) {
+          violation.context = DescribeNodes();
+          Fail(std::move(violation));
           scheduler_.Stop();
         }) {
     if (options.observer != nullptr) cluster_.SetObserver(options.observer);
@@ -57,10 +67,10 @@ class SimulationRun {
     if (quiet_phase_ && !scheduler_.stopped()) {
       RunQuietPhase();
       result_.too_few_copies = result_.verdict == Verdict::kLiveness && cluster_.HasTooFewCopies();
-      if (result_.too_few_copies) Fail(Verdict::kPassed, "");
+      if (result_.too_few_copies) SetViolation(result_, std::nullopt);
     }
     result_.outside_fault_model = !cluster_.outside_fault_model().empty();
-    if (safety_checker_.violation().empty()) CheckHistory();
+    if (!safety_checker_.first_violation()) CheckHistory();
     result_.simulated = scheduler_.now().time_since_epoch();
     result_.operations = workload_.history().size();
     result_.hash = scheduler_.hash();
@@ -68,7 +78,7 @@ class SimulationRun {
     result_.faults = nemesis_.faults();
     result_.events = scheduler_.events();
     result_.member_changes = safety_checker_.members().committed_changes();
-    if (!safety_checker_.violation().empty()) Fail(Verdict::kSafety, safety_checker_.violation());
+    if (safety_checker_.first_violation()) Fail(*safety_checker_.first_violation());
     if (SimObserver* observer = cluster_.observer()) observer->OnFinished(result_);
     return std::move(result_);
   }
@@ -76,7 +86,7 @@ class SimulationRun {
   // Like Go(), for a cluster that begins with the restore of a backup.
   SimulationResult GoFrom(const Restores::Remains& remains) {
     if (cluster_.restores().Restore(remains)) return Go();
-    Fail(Verdict::kSafety, safety_checker_.violation());
+    Fail(*safety_checker_.first_violation());
     return std::move(result_);
   }
 
@@ -88,10 +98,7 @@ class SimulationRun {
     return [this](std::string line) { result_.trace.push_back(std::move(line)); };
   }
 
-  void Fail(Verdict verdict, std::string violation) {
-    result_.verdict = verdict;
-    result_.violation = std::move(violation);
-  }
+  void Fail(Violation violation) { SetViolation(result_, std::move(violation)); }
 
   // Stops the random faults, runs the cluster for settings_.quiet_duration, and checks that it recovers. The cluster
   // must serve clients during the second half of this period, and all nodes must agree at the end.
@@ -114,17 +121,17 @@ class SimulationRun {
     scheduler_.RunUntil(half + settings_.quiet_duration / 2);
     workload_.End();
     if (safety_checker_.leaderships() > leaderships + kMaxQuietElections) {
-      return Fail(Verdict::kLiveness,
-                  absl::StrCat("liveness: ", safety_checker_.leaderships() - leaderships, " elections in ",
-                               settings_.quiet_duration / 2 / 1ms, " ms without any new fault", DescribeNodes()));
+      return Fail({.kind = Violation::kTooManyElections,
+                   .number = safety_checker_.leaderships() - leaderships,
+                   .time = settings_.quiet_duration / 2,
+                   .context = DescribeNodes()});
     }
     const int succeeded = workload_.SucceededSince(half);
     scheduler_.RunUntil(scheduler_.now() + settings_.client_timeout + 1s);
     if (scheduler_.stopped()) return;
     if (succeeded == 0)
-      return Fail(Verdict::kLiveness,
-                  absl::StrCat("liveness: no write succeeded in the last ", settings_.quiet_duration / 2 / 1ms, " ms, ",
-                               settings_.quiet_duration / 2 / 1ms, " ms after all faults had ended", DescribeNodes()));
+      return Fail(
+          {.kind = Violation::kNoWriteSucceeded, .time = settings_.quiet_duration / 2, .context = DescribeNodes()});
     if (AwaitBackgroundWork()) AwaitAgreement();
   }
 
@@ -138,8 +145,10 @@ class SimulationRun {
           node < 0 ? absl::OkStatus() : cluster_.application().CheckEventually(cluster_.machine(node));
       if (status.ok()) return true;
       if (scheduler_.now() >= deadline) {
-        Fail(Verdict::kLiveness, absl::StrCat("liveness: ", status.message(), ", ", timeout / 1ms,
-                                              " ms after the clients had stopped", DescribeNodes()));
+        Fail({.kind = Violation::kBackgroundWorkUnfinished,
+              .time = timeout,
+              .detail = std::string(status.message()),
+              .context = DescribeNodes()});
         break;
       }
       scheduler_.RunUntil(scheduler_.now() + 500ms);
@@ -183,8 +192,7 @@ class SimulationRun {
     for (int node = 0; node < cluster_.size(); ++node) {
       while (cluster_.IsMember(node) && cluster_.HasLatentDamage(node) && !scheduler_.stopped()) {
         if (scheduler_.now() >= deadline) {
-          Fail(Verdict::kLiveness,
-               absl::StrCat("liveness: ", cluster_.id(node), " keeps corrupt data", DescribeNodes()));
+          Fail({.kind = Violation::kCorruptDataKept, .node = cluster_.id(node), .context = DescribeNodes()});
           return false;
         }
         scheduler_.RunUntil(scheduler_.now() + 500ms);
@@ -226,14 +234,15 @@ class SimulationRun {
 
   void CheckAgreement() {
     if (cluster_.StableConfiguration() == nullptr) {
-      return Fail(Verdict::kLiveness, "liveness: a membership change did not complete" + DescribeNodes());
+      return Fail({.kind = Violation::kChangeUnfinished, .context = DescribeNodes()});
     }
     for (const int i : Members()) {
-      if (!cluster_.up(i)) return Fail(Verdict::kLiveness, absl::StrCat("liveness: ", cluster_.id(i), " is down"));
+      if (!cluster_.up(i)) return Fail({.kind = Violation::kNodeStaysDown, .node = cluster_.id(i)});
       if (cluster_.status(i).last_applied == safety_checker_.highest_commit()) continue;
-      return Fail(Verdict::kLiveness, absl::StrCat("liveness: ", cluster_.id(i), " did not catch up to index ",
-                                                   safety_checker_.highest_commit().value,
-                                                   " although all faults had ended", DescribeNodes()));
+      return Fail({.kind = Violation::kNodeStaysBehind,
+                   .node = cluster_.id(i),
+                   .index = safety_checker_.highest_commit(),
+                   .context = DescribeNodes()});
     }
   }
 
@@ -261,8 +270,9 @@ class SimulationRun {
     cluster_.CheckFinalState(history);
     const LinearizabilityVerdict verdict = CheckLinearizable(cluster_.application(), history);
     if (verdict.result == Linearizability::kUnknown) result_.undecided = verdict.explanation;
-    if (verdict.result != Linearizability::kViolated || !safety_checker_.violation().empty()) return;
-    safety_checker_.ReportViolation("linearizability: " + verdict.explanation);
+    if (verdict.result != Linearizability::kViolated || safety_checker_.first_violation()) return;
+    safety_checker_.ReportViolation(
+        {.kind = Violation::kNotLinearizable, .detail = verdict.explanation, .context = verdict.longest_order});
     result_.expected_response = verdict.expected_response;
     for (const size_t position : verdict.operations) result_.contradicting.push_back(history[position].number);
   }
@@ -292,8 +302,8 @@ SimulationResult RunAndRestore(sim::AnyApplication& application, SimulationOptio
   options.observer = nullptr;
   const SimulationResult second = run.emplace(application, options, SettingsAfterRestore(settings)).GoFrom(*remains);
   result.restored = true;
-  result.verdict = second.verdict;
-  if (second.verdict != Verdict::kPassed) result.violation = "after a restore: " + second.violation;
+  SetViolation(result, second.first_violation);
+  if (result.first_violation) result.violation.insert(0, "after a restore: ");
   result.undecided = second.undecided;
   result.outside_fault_model |= second.outside_fault_model;
   result.too_few_copies |= second.too_few_copies;
@@ -305,75 +315,71 @@ SimulationResult RunAndRestore(sim::AnyApplication& application, SimulationOptio
 }
 
 // Checks the application's initial state, and fits `settings` to the size of its snapshots. Returns a violation if the
-// application cannot be simulated at all, and otherwise an empty string.
-std::string PrepareFor(sim::AnyApplication* application, Settings& settings) {
-  if (application == nullptr) return "application: the factory returned no application";
+// application cannot be simulated at all.
+std::optional<Violation> PrepareFor(sim::AnyApplication* application, Settings& settings) {
+  if (application == nullptr) return Violation{.kind = Violation::kNoApplication};
   absl::Status opened;
   const std::unique_ptr<RawStateMachine> first = NewScratchMachine(*application, &opened);
   const std::unique_ptr<RawStateMachine> second = NewScratchMachine(*application);
-  if (!opened.ok()) return absl::StrCat("application: without any files, ", opened.message());
-  if (first == nullptr || second == nullptr) return "application: NewStateMachine returned no state machine";
+  if (!opened.ok())
+    return Violation{.kind = Violation::kCannotOpenWithoutFiles, .detail = std::string(opened.message())};
+  if (first == nullptr || second == nullptr) return Violation{.kind = Violation::kNoStateMachine};
   if (application->Digest(*first) != application->Digest(*second)) {
-    return "application: two new state machines have different digests; Digest and the initial state must not depend "
-           "on addresses, clocks or random numbers";
+    return Violation{.kind = Violation::kInitialStatesDiffer};
   }
   const absl::Status invariants = application->CheckInvariants(*first);
-  if (!invariants.ok()) return absl::StrCat("invariant: in the initial state: ", invariants.message());
-  std::string violation;
-  CheckedMachine checked(*first, "a new node", [&](std::string found) { violation = std::move(found); });
+  if (!invariants.ok())
+    return Violation{.kind = Violation::kInvariantBrokenAtStart, .detail = std::string(invariants.message())};
+  std::optional<Violation> violation;
+  CheckedMachine checked(*first, "a new node", [&](Violation found) { violation = std::move(found); });
   FitToOptions(settings, application->Options());
   FitToSnapshotSize(settings, std::max<uint64_t>(checked.MeasureSnapshot(), application->ExpectedSnapshotBytes()));
   return violation;
 }
 
-std::string AdviceAboutStoredState(std::string_view violation) {
-  if (violation.find("stored position") != violation.npos) {
-    return "A crash has kept only a part of a batch. Apply must store Batch::ChangedRecords() in the same transaction "
-           "as the effects of the commands. Load must not leave a mix of the old and the new state. If no crash was "
-           "involved, check that Apply stores every effect, and that Open returns all records.";
+std::string AdviceFor(const Violation& violation) {
+  switch (violation.kind) {
+    case Violation::kStoredStateDiffers:
+    case Violation::kStoredPositionMissing:
+      return "A crash has kept only a part of a batch. Apply must store Batch::ChangedRecords() in the same "
+             "transaction "
+             "as the effects of the commands. Load must not leave a mix of the old and the new state. If no crash was "
+             "involved, check that Apply stores every effect, and that Open returns all records.";
+    case Violation::kSyncedStateLost:
+      return "The node compacts its log once Sync or Load has returned, so the state must be durable by then. Check "
+             "that "
+             "both methods sync every file that Open needs.";
+    case Violation::kStoredStateUnreadable:
+      return "A crash can interrupt Apply, Sync and Load at any point, and can lose or garble every write that was not "
+             "synced. Open must accept the files that remain.";
+    case Violation::kStatesDiffer:
+      return "Two nodes applied the same entries and got different digests. Check that Apply and Digest use no clock, "
+             "random number, address or order of a hash table. If the node has loaded a snapshot, also check that "
+             "snapshots and Digest cover all state that Apply uses.";
+    case Violation::kLoadedStateDiffers:
+      return "Check that the exporter writes all state as it was when Save was called, although Apply continues "
+             "between the calls of Read. Check that the importer replaces all of the old state.";
+    case Violation::kReadDiffersAfterLoad:
+      return "Load must replace everything that reads depend on. Look for a cache or an index that survives it.";
+    case Violation::kSnapshotRejected:
+    case Violation::kSnapshotNotLoadable:
+      return "The importer must accept whatever the exporter writes. Write may receive the data split at any byte.";
+    case Violation::kEndlessSnapshot:
+      return "Read must return false after the last part. If the state is just large, let Read append about as many "
+             "bytes as it is asked for, and override Application::ExpectedSnapshotBytes.";
+    case Violation::kNoWriteSucceeded:
+      return "Check that NextRequest can always choose a write that Application::Succeeded accepts. If the state grows "
+             "beyond a few KiB, also override Application::ExpectedSnapshotBytes.";
+    case Violation::kNotLinearizable:
+      return "The state machine and the model disagree, and either one may be wrong. Also check that KeysOf names "
+             "every "
+             "key that a request uses, and that a write with Request::retry takes effect only once.";
+    default:
+      if (violation.property() != properties::kLiveness) return "";
+      return "If the state grows beyond a few KiB, the simulator may just be sending snapshots too slowly. In that "
+             "case, "
+             "override Application::ExpectedSnapshotBytes.";
   }
-  if (violation.find("had been synced") != violation.npos) {
-    return "The node compacts its log once Sync or Load has returned, so the state must be durable by then. Check that "
-           "both methods sync every file that Open needs.";
-  }
-  return "A crash can interrupt Apply, Sync and Load at any point, and can lose or garble every write that was not "
-         "synced. Open must accept the files that remain.";
-}
-
-std::string AdviceFor(std::string_view violation) {
-  if (violation.starts_with("equal states: after")) {
-    return "Two nodes applied the same entries and got different digests. Check that Apply and Digest use no clock, "
-           "random number, address or order of a hash table. If the node has loaded a snapshot, also check that "
-           "snapshots and Digest cover all state that Apply uses.";
-  }
-  if (violation.starts_with("equal states: the snapshot")) {
-    return "Check that the exporter writes all state as it was when Save was called, although Apply continues "
-           "between the calls of Read. Check that the importer replaces all of the old state.";
-  }
-  if (violation.starts_with("stored state: ")) return AdviceAboutStoredState(violation);
-  if (violation.starts_with("reads after Load: ")) {
-    return "Load must replace everything that reads depend on. Look for a cache or an index that survives it.";
-  }
-  if (violation.starts_with("snapshot: on ")) {
-    return "The importer must accept whatever the exporter writes. Write may receive the data split at any byte.";
-  }
-  if (violation.starts_with("application: a snapshot is not complete")) {
-    return "Read must return false after the last part. If the state is just large, let Read append about as many "
-           "bytes as it is asked for, and override Application::ExpectedSnapshotBytes.";
-  }
-  if (violation.starts_with("liveness: no write succeeded")) {
-    return "Check that NextRequest can always choose a write that Application::Succeeded accepts. If the state grows "
-           "beyond a few KiB, also override Application::ExpectedSnapshotBytes.";
-  }
-  if (violation.starts_with("liveness: ")) {
-    return "If the state grows beyond a few KiB, the simulator may just be sending snapshots too slowly. In that case, "
-           "override Application::ExpectedSnapshotBytes.";
-  }
-  if (violation.starts_with("linearizability: ")) {
-    return "The state machine and the model disagree, and either one may be wrong. Also check that KeysOf names every "
-           "key that a request uses, and that a write with Request::retry takes effect only once.";
-  }
-  return "";
 }
 
 }  // namespace
@@ -391,11 +397,11 @@ SimulationResult RunSimulation(const sim::ApplicationFactory& factory, const Sim
   chosen.seed = options.seed;
   const std::unique_ptr<sim::AnyApplication> application = factory ? factory(ProfileOf(chosen)) : nullptr;
   SimulationResult result;
-  result.violation = PrepareFor(application.get(), chosen);
-  result.verdict = Verdict::kSafety;
-  if (result.violation.empty()) result = RunAndRestore(*application, options, chosen);
+  SetViolation(result, PrepareFor(application.get(), chosen));
+  if (!result.first_violation) result = RunAndRestore(*application, options, chosen);
   // If a protection is off, the likely cause is in Raft, so advice about the application would mislead.
-  if (options.protections == Protections{}) result.advice = AdviceFor(result.violation);
+  if (options.protections == Protections{} && result.first_violation)
+    result.advice = AdviceFor(*result.first_violation);
   return result;
 }
 

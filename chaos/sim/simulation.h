@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "chaos/checkers/violation.h"
 #include "chaos/sim/settings.h"
 #include "raftly/advanced/config.h"
 #include "raftly/sim/any_application.h"
@@ -39,7 +40,8 @@ enum class Verdict {
 
 struct SimulationResult {
   Verdict verdict = Verdict::kPassed;
-  std::string violation;  // a description of the violation; empty if the run passed
+  std::optional<Violation> first_violation;  // nullopt if the run passed
+  std::string violation;                     // its text for people; empty if the run passed
   // Set if disk damage was so severe that the run could not check everything: it left the fault model, or the cluster
   // stopped safely because too few copies were left.
   bool outside_fault_model = false;

@@ -39,11 +39,14 @@ Clone::Clone(SimCluster& cluster, int original, const std::map<std::string, std:
       proxy_(transport_, cluster.id(original), cluster.rules(original), loop_, seed) {
   cluster.LogTrace(name_ + " starts");
   const absl::Status started = StartNode(cluster.ConfigOf(original));
-  if (!started.ok()) cluster.ReportViolation(absl::StrCat("recovery: ", name_, " cannot start: ", started.message()));
+  if (!started.ok())
+    cluster.ReportViolation(
+        {.kind = Violation::kCloneCannotStart, .node = name_, .detail = std::string(started.message())});
 }
 
 void Clone::OnStep(Time, const RaftCore& core) {
-  if (running() && core.role() == Role::kLeader) cluster_.ReportViolation("clone: " + name_ + " was elected");
+  if (running() && core.role() == Role::kLeader)
+    cluster_.ReportViolation({.kind = Violation::kCloneElected, .node = name_});
 }
 
 void Clone::OnEvent(const NodeEvent& event) {

@@ -111,12 +111,10 @@ std::optional<sim::Request> Workload::Client::NextRequest() {
     sim::Request request = cluster().application().NextRequest(choices(), client);
     if (request.is_read && client.only_writes) continue;
     if (request.is_read || !request.command.empty()) return request;
-    cluster().ReportViolation(
-        "application: NextRequest returned an empty command, which Raft reserves for no-op entries");
+    cluster().ReportViolation({.kind = Violation::kEmptyCommand, .key = "NextRequest"});
     return std::nullopt;
   }
-  cluster().ReportViolation(
-      "application: NextRequest returns only reads, but the simulator needs writes to check progress");
+  cluster().ReportViolation({.kind = Violation::kOnlyReads});
   return std::nullopt;
 }
 
@@ -150,8 +148,7 @@ void Workload::Client::Propose(uint64_t attempt) {
       cluster().application().BeforePropose(cluster().machine(node_), operation_.request.command);
   if (proposal.response) return respond(Applied{.at = {}, .result = *proposal.response});
   if (proposal.command.empty()) {
-    return cluster().ReportViolation(
-        "application: BeforePropose returned an empty command, which Raft reserves for no-op entries");
+    return cluster().ReportViolation({.kind = Violation::kEmptyCommand, .key = "BeforePropose"});
   }
   const std::string entry = cluster().has_request_ids(node_) ? EntryFor(proposal.command) : proposal.command;
   std::vector<uint64_t>& hashes = workload_.attempts_[operation_.number].hashes;

@@ -3,25 +3,28 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "chaos/checkers/guarantee.h"
+#include "chaos/checkers/violation.h"
 
 namespace raftly {
 namespace {
 
-// Maps the start of a checker's report to a plain sentence, for violations that the story would otherwise not show.
-constexpr std::pair<std::string_view, const char*> kPlainViolations[] = {
-    {"disjoint quorums", "Two groups with no node in common can now each form a majority."},
-    {"exactly once", "The write is applied a second time."},
-    {"equal states", "The data of a node now differs from what the committed entries produce."},
-    {"the nodes did not agree", "Even much later, the nodes do not agree."},
-};
+// Returns a plain sentence for the violations that the story would otherwise not show, and nullptr for the others.
+const char* PlainViolation(const TraceEvent& finding) {
+  const std::string property = finding.Get(field::kProperty);
+  if (property == properties::kDisjointQuorums.id)
+    return "Two groups with no node in common can now each form a majority.";
+  if (property == properties::kExactlyOnce.id) return "The write is applied a second time.";
+  if (property == properties::kEqualStates.id)
+    return "The data of a node now differs from what the committed entries produce.";
+  return finding.Get(field::kChecker) == kAgreement.name ? "Even much later, the nodes do not agree." : nullptr;
+}
 
 void NarrateFinding(Narration& narration, const TraceEvent& event) {
-  const std::string report = event.Get(field::kText);
-  const auto* plain = std::find_if(std::begin(kPlainViolations), std::end(kPlainViolations),
-                                   [&](const auto& known) { return report.starts_with(known.first); });
-  if (plain == std::end(kPlainViolations)) return;
+  const char* plain = PlainViolation(event);
+  if (plain == nullptr) return;
   DraftStep& step = narration.Continue("violation", event);
-  step.damage = plain->second;
+  step.damage = plain;
   step.text.Add(step.damage);
 }
 
@@ -124,7 +127,8 @@ std::vector<DraftStep> Narrate(const Experiment& experiment, const TraceEvents& 
   const std::vector<Narrator> narrators = {NarrateFaults, NarrateLogs, NewElectionNarrator(), NewClientNarrator()};
   for (const TraceEvent& event : events) {
     narration.change = ApplyToView(narration.view, event);
-    if (event.type == EventType::kFinding && !experiment.swarm) NarrateFinding(narration, event);
+    if (event.type == EventType::kFinding && !experiment.swarm && !IsForeignRun(events))
+      NarrateFinding(narration, event);
     for (const Narrator& narrator : narrators) narrator(narration, event);
   }
   std::vector<DraftStep> steps;

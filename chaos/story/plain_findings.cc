@@ -3,131 +3,117 @@
 #include <algorithm>
 #include <map>
 #include <string>
-#include <string_view>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
 #include "chaos/checkers/guarantee.h"
+#include "chaos/checkers/operation_text.h"
 #include "chaos/story/narration.h"
 
 namespace raftly {
 namespace {
 
-// `words` explains each report of a checker that begins with the pattern `report`. In the pattern, a name in braces
-// matches any text. In `words`, "{entry}" describes the log entry with the index "{index}" and the term "{of}".
-struct Translation {
-  std::string_view report;
-  const char* words;
-};
-
-constexpr Translation kTranslations[] = {
-    {"leader completeness: {node} leads term {term} without the entry at index {index} (term {of})",
-     "{node} has become leader without {entry}, which is committed. A leader makes all logs match its own, so {node} "
-     "would erase that entry."},
-    {"one vote per term: in term {term} {node} voted for {one} and for {other}",
-     "{node} has voted twice in term {term}: for {one} and for {other}. With two votes from one node, two leaders can "
-     "be elected in the same term."},
-    {"election safety: {one} and {other} both lead term {term}",
-     "{one} and {other} are both leaders of term {term}. They can commit different writes at the same place in the "
-     "log."},
-    {"durability: {node} restarted in term {old} although it had voted in term {term}",
-     "{node} had voted in term {term}, but has forgotten that in its restart. It could vote again in the same term, "
-     "and help to elect a second leader."},
-    {"durability: {node} restarted without its vote for {one} in term {term}",
-     "{node} had voted for {one} in term {term}, but has forgotten that in its restart. It could vote again in the "
-     "same term, and help to elect a second leader."},
-    {"durability: {node} had reported its log as durable up to index {index} (term {of})",
-     "{node} had reported that {entry} was safe on its disk, but no longer has that entry after its restart. A leader "
-     "relies on such reports when it commits."},
-    {"durability: {node} discarded its log",
-     "{node} has discarded entries that it had reported as safe on its disk. A leader relies on such reports when it "
-     "commits."},
-    {"durable on a quorum: {node} committed index {index} (term {of}) when {holders} had that entry on disk",
-     "{node} has committed {entry}, although {holders} had it on disk. Without a majority, the next leader may lack "
-     "that entry and erase it."},
-    {"state machine safety: at index {index} {node} committed the entry of term {of}, {other} that of term {term}",
-     "{node} has committed {entry} at position {index} of its log, where {other} has committed a different entry. The "
-     "nodes no longer agree on what has happened."},
-    {"log matching: at index {index} and term {of} {node} and {other} have different commands",
-     "Entry {index} on {node} has other contents than it had when {other} first stored it. Raft compares only the "
-     "positions and terms of entries, so no node would notice."},
-    {"log matching: at index {index} and term {of} {node} and {other} disagree",
-     "{node} has stored {entry} after a different entry than {other} has. Raft assumes that logs with a common entry "
-     "are equal up to that entry, so no node would notice."},
-    {R"(acknowledged write: a response reported {start}"put","key":"{key}","value":"{value}"{end} at index {place} (term)",
-     "A node has answered OK to the write {key}={value}, because position {place} of the log is committed. But that "
-     "position does not hold the write, so the client relies on data that does not exist."},
-    {"acknowledged write: a response reported {command} as committed at index {place} (term",
-     "A node has answered OK to a write, because position {place} of the log is committed. But that position does not "
-     "hold the write, so the client relies on data that does not exist."},
-    {"equal states: after index {place} the state of {node} differs",
-     "{node} has applied the same {place} log entries as another node, but its data is different. Clients would get "
-     "different answers from different nodes."},
-    {"equal states: the snapshot at index {place} that {node} loaded",
-     "{node} has loaded a snapshot that stands for the first {place} log entries, but those entries produce a "
-     "different state. The nodes no longer agree."},
-    {"exactly once: after index {place} {key} is {value}, but the sum of all additions, counting each Idempotency-Key "
-     "once, is {sum};",
-     "A client has sent an addition again, and the cluster has applied it twice: {key} is {value} instead of {sum}."},
-    {R"(exactly once: a response reported index {second} for {start}"put","key":"{key}","value":"{value}"{end}, but index {first} already)",
-     "A client has sent the write {key}={value} again, because it got no OK. The cluster has applied the write twice, "
-     "at positions {first} and {second} of the log, and would overwrite any other write in between."},
-    {"exactly once: a response reported index {second} for {command}, but index {first} already contains it",
-     "A client has sent its write again, and the cluster has applied it twice: at positions {first} and {second} of "
-     "the log."},
-    {"lease: lease {lease} expired {time} ms after a client sent its last acknowledged request, but its time to live "
-     "is {ttl} ms",
-     "Lease {lease} has expired after {time} ms, although the cluster had promised {ttl} ms. Its holder may still rely "
-     "on a lock that another client can now take."},
-    {"disjoint quorums: ",
-     "Two lists of members are in use at once, and each can form a majority without any node of the other majority. "
-     "Both majorities could elect a leader and commit different writes."},
-    {"members: after {before} the log of {node} continues with",
-     "{node} has changed several voters in one step. A majority of the old voters and a majority of the new voters may "
-     "then decide differently."},
-    {"members: {node} uses the configuration",
-     "{node} uses a list of members that is not the latest one in its log. It could count the wrong nodes, and take a "
-     "minority for a majority."},
-    {"admission: {node} accepted a request from {other}, which",
-     "The checker has asked {node} for a vote in the name of {other}, which is not a member. {node} has treated "
-     "{other} like a member, so an outsider could disturb elections."},
-    {"old copy: {node} answers as if",
-     "{node} runs on an old copy of its data, but takes part as if it had forgotten nothing. It may lack entries that "
-     "it has promised to keep."},
-    {"recovery: a log is corrupt, although no fault corrupted it",
-     "A node has found a part of its log missing or corrupt, although no fault has damaged the stored data. The node "
-     "itself has left its files in this state."},
-    {"snapshot: a snapshot is corrupt, although no fault corrupted it: data/{node}/",
-     "{node} has found its snapshot corrupt, although no fault has damaged the stored data. {node} had relied on a "
-     "file that was not completely on disk."},
-    {"liveness: {nodes} are a majority of healthy, connected nodes, but have made no progress for {time} ms",
-     "The cluster has committed nothing for {time} ms, although a majority was healthy and connected: {nodes}."},
-};
-
-using Captures = std::map<std::string, std::string>;
-
-// Returns the text that each name in braces stands for, or nullopt if `text` does not begin like `pattern`.
-std::optional<Captures> MatchReport(std::string_view pattern, std::string_view text) {
-  Captures captures;
-  std::string name;
-  while (true) {
-    const std::string_view literal = pattern.substr(0, pattern.find('{'));
-    const size_t at = name.empty() ? 0 : literal.empty() ? text.size() : text.find(literal);
-    if (at == std::string_view::npos || !text.substr(at).starts_with(literal)) return std::nullopt;
-    if (!name.empty()) captures[name] = text.substr(0, at);
-    text.remove_prefix(at + literal.size());
-    pattern.remove_prefix(literal.size());
-    if (pattern.empty()) return captures;
-    name = pattern.substr(0, pattern.find('}') + 1);
-    pattern.remove_prefix(name.size());
+// Returns the plain words for a violation, or nullptr if there are none. FillIn replaces the names in braces, apart
+// from
+// "{entry}", which describes the log entry that the violation is about.
+const char* PlainWordsFor(const Violation& violation) {
+  switch (violation.kind) {
+    case Violation::kLeaderLacksEntry:
+      return "{node} has become leader without {entry}, which is committed. A leader makes all logs match its own, so "
+             "{node} would erase that entry.";
+    case Violation::kTwoVotes:
+      return "{node} has voted twice in term {term}: for {other} and for {actual}. With two votes from one node, two "
+             "leaders can be elected in the same term.";
+    case Violation::kTwoLeaders:
+      return "{other} and {node} are both leaders of term {term}. They can commit different writes at the same place "
+             "in the log.";
+    case Violation::kTermForgotten:
+      return "{node} had voted in term {term}, but has forgotten that in its restart. It could vote again in the same "
+             "term, and help to elect a second leader.";
+    case Violation::kVoteForgotten:
+      return "{node} had voted for {other} in term {term}, but has forgotten that in its restart. It could vote again "
+             "in the same term, and help to elect a second leader.";
+    case Violation::kDurableEntryLost:
+      return "{node} had reported that {entry} was safe on its disk, but no longer has that entry after its restart. A "
+             "leader relies on such reports when it commits.";
+    case Violation::kDurableLogDiscarded:
+      return "{node} has discarded entries that it had reported as safe on its disk. A leader relies on such reports "
+             "when it commits.";
+    case Violation::kCommittedWithoutQuorum:
+      return "{node} has committed {entry}, although {actual} had it on disk. Without a majority, the next leader may "
+             "lack that entry and erase it.";
+    case Violation::kOtherEntryCommitted:
+      return "{node} has committed {entry} at position {index} of its log, where {other} has committed a different "
+             "entry. The nodes no longer agree on what has happened.";
+    case Violation::kCommandsDiffer:
+      return "Entry {index} on {node} has other contents than it had when {other} first stored it. Raft compares only "
+             "the positions and terms of entries, so no node would notice.";
+    case Violation::kPreviousTermsDiffer:
+      return "{node} has stored {entry} after a different entry than {other} has. Raft assumes that logs with a common "
+             "entry are equal up to that entry, so no node would notice.";
+    case Violation::kOtherEntryAcknowledged:
+    case Violation::kUncommittedEntryAcknowledged:
+      if (!violation.key.empty()) {
+        return "A node has answered OK to the write {key}={actual}, because position {index} of the log is committed. "
+               "But that position does not hold the write, so the client relies on data that does not exist.";
+      }
+      return "A node has answered OK to a write, because position {index} of the log is committed. But that position "
+             "does not hold the write, so the client relies on data that does not exist.";
+    case Violation::kStatesDiffer:
+      return "{node} has applied the same {index} log entries as another node, but its data is different. Clients "
+             "would get different answers from different nodes.";
+    case Violation::kLoadedStateDiffers:
+      return "{node} has loaded a snapshot that stands for the first {index} log entries, but those entries produce a "
+             "different state. The nodes no longer agree.";
+    case Violation::kAdditionRepeated:
+      return "A client has sent an addition again, and the cluster has applied it twice: {key} is {actual} instead of "
+             "{expected}.";
+    case Violation::kWriteRepeated:
+      if (!violation.key.empty()) {
+        return "A client has sent the write {key}={actual} again, because it got no OK. The cluster has applied the "
+               "write twice, at positions {other_index} and {index} of the log, and would overwrite any other write in "
+               "between.";
+      }
+      return "A client has sent its write again, and the cluster has applied it twice: at positions {other_index} and "
+             "{index} of the log.";
+    case Violation::kLeaseExpiredEarly:
+      return "Lease {number} has expired after {time} ms, although the cluster had promised {limit} ms. Its holder may "
+             "still rely on a lock that another client can now take.";
+    case Violation::kDisjointQuorums:
+      return "Two lists of members are in use at once, and each can form a majority without any node of the other "
+             "majority. Both majorities could elect a leader and commit different writes.";
+    case Violation::kIllegalTransition:
+      return "{node} has changed several voters in one step. A majority of the old voters and a majority of the new "
+             "voters may then decide differently.";
+    case Violation::kOutdatedConfiguration:
+      return "{node} uses a list of members that is not the latest one in its log. It could count the wrong nodes, and "
+             "take a minority for a majority.";
+    case Violation::kStrangerAdmitted:
+      return "The checker has asked {node} for a vote in the name of {other}, which is not a member. {node} has "
+             "treated {other} like a member, so an outsider could disturb elections.";
+    case Violation::kOldCopyUnnoticed:
+      return "{node} runs on an old copy of its data, but takes part as if it had forgotten nothing. It may lack "
+             "entries that it has promised to keep.";
+    case Violation::kLogCorruptWithoutFault:
+      return "A node has found a part of its log missing or corrupt, although no fault has damaged the stored data. "
+             "The node itself has left its files in this state.";
+    case Violation::kSnapshotCorruptWithoutFault:
+      return "{node} has found its snapshot corrupt, although no fault has damaged the stored data. {node} had relied "
+             "on a file that was not completely on disk.";
+    case Violation::kNoProgress:
+      return "The cluster has committed nothing for {time} ms, although a majority was healthy and connected: "
+             "{actual}.";
+    default:
+      return nullptr;
   }
 }
 
-std::pair<const char*, Captures> TranslationOf(const std::string& report) {
-  for (const Translation& translation : kTranslations) {
-    if (auto captures = MatchReport(translation.report, report)) return {translation.words, *std::move(captures)};
-  }
-  return {nullptr, {}};
+// Whether the violation's `index` and `term` name a log entry that has been lost or contradicted.
+bool IsAboutEntry(const Violation& violation) {
+  constexpr Violation::Kind kKinds[] = {Violation::kLeaderLacksEntry,       Violation::kDurableEntryLost,
+                                        Violation::kCommittedWithoutQuorum, Violation::kOtherEntryCommitted,
+                                        Violation::kCommandsDiffer,         Violation::kPreviousTermsDiffer};
+  return std::ranges::count(kKinds, violation.kind) > 0;
 }
 
 // A client's operation as the trace shows it.
@@ -235,7 +221,7 @@ void ExplainHistory(Finding& finding, const TraceEvents& events) {
   last->AddTo(finding.events);
 }
 
-std::string NameOfEntry(const std::optional<ViewEntry>& entry, const std::string& index) {
+std::string NameOfEntry(const std::optional<ViewEntry>& entry, uint64_t index) {
   if (!entry) return absl::StrCat("log entry ", index);
   if (entry->is_write()) return absl::StrCat("the write ", EntryLabel(*entry));
   const std::string label = EntryLabel(*entry);
@@ -244,13 +230,13 @@ std::string NameOfEntry(const std::optional<ViewEntry>& entry, const std::string
 }
 
 void ExplainReport(Finding& finding, const TraceEvents& events) {
-  auto [words, captures] = TranslationOf(finding.text);
+  const char* words = finding.violation ? PlainWordsFor(*finding.violation) : nullptr;
   if (words == nullptr) return;
+  const Violation& violation = *finding.violation;
   const std::optional<ViewEntry> entry = EntryNamedBy(finding, events);
-  captures["{entry}"] = NameOfEntry(entry, captures["{index}"]);
-  finding.headline = absl::StrReplaceAll(words, captures);
-  const std::string command =
-      entry ? entry->command : absl::StrCat("put ", captures["{key}"], "=", captures["{value}"]);
+  finding.headline = absl::StrReplaceAll(Printable(FillIn(words, violation)),
+                                         {{"{entry}", NameOfEntry(entry, violation.index.value)}});
+  const std::string command = entry ? entry->command : absl::StrCat("put ", violation.key, "=", violation.actual);
   const std::vector<TracedOperation> operations = OperationsOf(events);
   const auto wrote_entry = [&](const TracedOperation& one) { return one.call->Get(field::kText) == command; };
   // If several clients have sent the same command, the trace does not say whose command the entry holds.
@@ -263,13 +249,11 @@ void ExplainReport(Finding& finding, const TraceEvents& events) {
 }  // namespace
 
 std::optional<ViewEntry> EntryNamedBy(const Finding& finding, const TraceEvents& events) {
-  Captures captures = TranslationOf(finding.text).second;
-  if (!captures.contains("{index}")) return std::nullopt;
+  if (!finding.violation || !IsAboutEntry(*finding.violation)) return std::nullopt;
   for (const TraceEvent& event : events) {
     if (event.type != EventType::kLog) continue;
     for (const ViewEntry& entry : EntriesOf(event)) {
-      if (absl::StrCat(entry.index) == captures["{index}"] && absl::StrCat(entry.term) == captures["{of}"])
-        return entry;
+      if (entry.index == finding.violation->index.value && entry.term == finding.violation->term.value) return entry;
     }
   }
   return std::nullopt;

@@ -30,7 +30,7 @@ constexpr int kManyTimings = 16;
 
 // The facts that shrinking needs about a run with a violation.
 struct Failure {
-  std::string property;        // in a random run: the start of the checker's report, such as "leader completeness"
+  std::string property;        // in a random run: the rule that is broken; see BrokenRuleOf
   bool names_a_write = false;  // the report is about a log entry that holds a client's write
   bool before_end = false;     // the violation occurs before the lab heals all faults
   RunSize size;
@@ -44,6 +44,13 @@ std::vector<uint64_t> RandomFaultsOf(const TraceEvents& events) {
     if (event.type == EventType::kFault && event.Get(field::kNumber) > 0) numbers.push_back(event.Get(field::kNumber));
   }
   return numbers;
+}
+
+// An application tells its own checks apart only by their messages, whose details usually follow a colon.
+std::string BrokenRuleOf(const Violation& violation) {
+  if (violation.kind == Violation::kApplicationCheckFailed)
+    return violation.detail.substr(0, violation.detail.find(':'));
+  return std::string(violation.property().id);
 }
 
 // Returns nullopt if `checker` reports no violation.
@@ -65,7 +72,7 @@ std::optional<Failure> FailureOf(const Experiment& experiment, const LabResult& 
       ++failure.size.faults;
   }
   if (!experiment.swarm) return failure;
-  if (checker == kRaftSafety.name) failure.property = finding.text.substr(0, finding.text.find(':'));
+  if (checker == kRaftSafety.name && finding.violation) failure.property = BrokenRuleOf(*finding.violation);
   const std::optional<ViewEntry> entry = EntryNamedBy(finding, result.events);
   failure.names_a_write = entry && entry->is_write();
   failure.before_end = failure.size.time < experiment.duration;

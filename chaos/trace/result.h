@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -17,6 +18,7 @@ struct Finding {
   std::vector<size_t> events;  // positions of the events in the trace that prove the violation
   std::string headline = {};   // the damage in one plain sentence; may be empty
   std::vector<Clue> clues = {};
+  std::optional<Violation> violation = {};  // set if a checker of the simulator has reported the violation
 };
 
 struct LabVerdict {

@@ -4,8 +4,8 @@
 #include <set>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "chaos/checkers/operation_text.h"
 #include "chaos/sim/sim_node.h"
 #include "chaos/trace/trace_fields.h"
 #include "raftly/advanced/check.h"
@@ -81,6 +81,12 @@ size_t Trace::Add(EventType type, const Fields& fields) {
     notable_events_.push_back({fields, size_, now, type});
   }
   return size_++;
+}
+
+size_t Trace::AddFinding(const char* checker, const Violation& violation) {
+  return Add(EventType::kFinding, {{field::kChecker, checker},
+                                   {field::kText, Printable(ToString(violation))},
+                                   {field::kProperty, std::string(violation.property().id)}});
 }
 
 // ---- Messages ------------------------------------------------------------------------------------------------------

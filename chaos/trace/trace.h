@@ -61,6 +61,7 @@
 #include <utility>
 #include <vector>
 
+#include "chaos/checkers/violation.h"
 #include "chaos/env/sim_scheduler.h"
 #include "chaos/sim/sim_observer.h"
 #include "chaos/trace/experiment.h"
@@ -104,6 +105,8 @@ class Trace : public SimObserver {
   // Adds an event and returns its position. Once the trace has reached kMaxTraceBytes, events are dropped, and full()
   // returns true. Requires: the schema of `type` lists all of `fields`.
   size_t Add(EventType type, const Fields& fields);
+  // Adds the event "finding", and returns its position.
+  size_t AddFinding(const char* checker, const Violation& violation);
   size_t size() const { return size_; }
   bool full() const { return full_; }
   const std::string& events() const { return events_; }

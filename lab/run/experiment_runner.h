@@ -66,7 +66,7 @@ class ExperimentRunner : public KvTrace {
         : workload(lab.scheduler_, lab.cluster_, lab.settings_),
           nemesis(lab.scheduler_, lab.cluster_, lab.settings_, *lab.experiment_.swarm),
           progress(lab.scheduler_, lab.cluster_, lab.settings_,
-                   [&lab](const std::string& finding) { lab.verdicts_.RecordLivenessViolation(finding); }) {}
+                   [&lab](const Violation& violation) { lab.verdicts_.RecordLivenessViolation(violation); }) {}
     void End() {
       progress.End();
       nemesis.Stop();

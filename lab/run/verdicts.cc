@@ -9,6 +9,7 @@
 #include "chaos/story/service_checks.h"
 #include "chaos/trace/replayed_cluster.h"
 #include "chaos/trace/wording.h"
+#include "server/kv/store/command.h"
 
 namespace raftly {
 namespace {
@@ -37,10 +38,16 @@ std::vector<size_t> RemovalOf(const Experiment& experiment, const TraceEvents& e
 }  // namespace
 
 void Verdicts::RecordSafetyViolation() {
-  if (!safety_violation_.text.empty() || safety_checker_.violation().empty()) return;
-  safety_violation_.text = Printable(safety_checker_.violation());
-  safety_violation_.events = {
-      trace_.Add(EventType::kFinding, {{field::kChecker, kRaftSafety.name}, {field::kText, safety_violation_.text}})};
+  if (safety_violation_.violation || !safety_checker_.first_violation()) return;
+  Violation violation = *safety_checker_.first_violation();
+  // The checkers do not know the store's commands, but the story names the write.
+  if (const Command command = DecodeCommand(violation.command); command.op == Command::Op::kPut) {
+    violation.key = command.key;
+    violation.actual = command.value;
+  }
+  safety_violation_ = {.text = Printable(ToString(violation)),
+                       .events = {trace_.AddFinding(kRaftSafety.name, violation)},
+                       .violation = violation};
 }
 
 void Verdicts::SetStartupViolationAside() {
@@ -48,10 +55,9 @@ void Verdicts::SetStartupViolationAside() {
   safety_checker_.ForgetViolation();
 }
 
-void Verdicts::RecordLivenessViolation(const std::string& finding) {
+void Verdicts::RecordLivenessViolation(const Violation& violation) {
   liveness_violation_ = {
-      finding,
-      {trace_.Add(EventType::kFinding, {{field::kChecker, kProgress.name}, {field::kText, Printable(finding)}})}};
+      .text = ToString(violation), .events = {trace_.AddFinding(kProgress.name, violation)}, .violation = violation};
 }
 
 std::vector<LabVerdict> Verdicts::Judge(const EndOfRun& end, TraceSummary& summary) {
@@ -103,7 +109,7 @@ Finding Verdicts::FindDisagreement(const EndOfRun& end) {
 
 // Merges the first violations in `found` into one report. The evidence for each violation consists of the calls and
 // answers of the last two client operations that its checker names. Those two contradict each other.
-Finding Verdicts::FindingOf(const std::vector<Violation>& found, const EndOfRun& end) const {
+Finding Verdicts::FindingOf(const std::vector<Counterexample>& found, const EndOfRun& end) const {
   Finding finding;
   for (size_t shown = 0; shown < std::min(found.size(), kMaxReportedViolations); ++shown) {
     absl::StrAppend(&finding.text, shown == 0 ? "" : "; ", found[shown].text);
@@ -121,12 +127,13 @@ Finding Verdicts::FindingOf(const std::vector<Violation>& found, const EndOfRun&
 }
 
 // Adds the evidence and the headline to `finding`. Returns how many of the writes are in no log at all.
-size_t Verdicts::ExplainLostWrites(const std::vector<Violation>& found, const NodeLogs& logs, Finding& finding) const {
+size_t Verdicts::ExplainLostWrites(const std::vector<Counterexample>& found, const NodeLogs& logs,
+                                   Finding& finding) const {
   if (found.empty()) return 0;
   const std::vector<AcknowledgedWrite> writes = clients_.acknowledged();
   std::map<size_t, size_t> logs_without;  // for each operation, the number of logs that lack its write
   for (const auto& log : logs) {
-    for (const Violation& lost : FindLostWrites(writes, {log})) ++logs_without[lost.operations.front()];
+    for (const Counterexample& lost : FindLostWrites(writes, {log})) ++logs_without[lost.operations.front()];
   }
   std::vector<std::string> gone;
   for (const auto& [operation, count] : logs_without) {

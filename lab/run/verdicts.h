@@ -32,15 +32,15 @@ class Verdicts {
   // protection off, even the first leader's no-op may cause a violation. A later one involves the experiment's writes
   // and faults, so it explains more.
   void SetStartupViolationAside();
-  void RecordLivenessViolation(const std::string& finding);
+  void RecordLivenessViolation(const Violation& violation);
 
   // Returns all verdicts, and completes `summary`.
   std::vector<LabVerdict> Judge(const EndOfRun& end, TraceSummary& summary);
 
  private:
   Finding FindDisagreement(const EndOfRun& end);
-  Finding FindingOf(const std::vector<Violation>& found, const EndOfRun& end) const;
-  size_t ExplainLostWrites(const std::vector<Violation>& found, const NodeLogs& logs, Finding& finding) const;
+  Finding FindingOf(const std::vector<Counterexample>& found, const EndOfRun& end) const;
+  size_t ExplainLostWrites(const std::vector<Counterexample>& found, const NodeLogs& logs, Finding& finding) const;
   std::optional<uint64_t> CountLostWritesInTrace() const;
 
   const Experiment& experiment_;

@@ -112,7 +112,7 @@ TEST(Checker, ExplanationShowsTheKeyAndTheContradictingOperations) {
       CheckLinearizable({WithKey("k7", Put("a", 0, 1)), WithKey("k7", Put("b", 2, 3)), WithKey("k7", Get("a", 4, 5))});
   EXPECT_THAT(verdict.explanation, HasSubstr("key k7"));
   EXPECT_THAT(verdict.explanation, HasSubstr("get k7 -> \"a\""));
-  EXPECT_THAT(verdict.explanation, HasSubstr("put k7 = \"b\""));
+  EXPECT_THAT(verdict.longest_order, HasSubstr("put k7 = \"b\""));
 }
 
 TEST(Checker, ReturnsUnknownWhenItRunsOutOfSteps) {

@@ -25,7 +25,7 @@ class Writes : public ::testing::Test {
 
   KvMachine machine_;
   std::vector<std::string> violations_;
-  ExactlyOnceChecker checker_{[this](std::string violation) { violations_.push_back(std::move(violation)); }};
+  ExactlyOnceChecker checker_{[this](const Violation& violation) { violations_.push_back(ToString(violation)); }};
   Index last_;
 };
 

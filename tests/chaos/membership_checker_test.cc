@@ -23,7 +23,8 @@ class CompetingConfigurations : public testing::Test {
 
   const Configuration first_{.voters = {"a", "b", "c", "d"}};
   std::string violation_;
-  MembershipChecker checker_{{"a", "b", "c", "d"}, first_, [this](std::string what) { violation_ = std::move(what); }};
+  MembershipChecker checker_{
+      {"a", "b", "c", "d"}, first_, [this](const Violation& what) { violation_ = ToString(what); }};
 };
 
 TEST_F(CompetingConfigurations, AreAViolationIfBothCanCommit) {

@@ -140,7 +140,7 @@ struct Idle {
     KvCluster cluster(scheduler, checkers, settings, 1, nullptr);
     std::string reported;
     LivenessChecker progress(scheduler, cluster, settings,
-                             [&](std::string violation) { reported = std::move(violation); });
+                             [&](const Violation& violation) { reported = ToString(violation); });
     for (int node = 0; node < 3; ++node) cluster.Start(node);
     inject_fault(cluster);
     progress.Begin();

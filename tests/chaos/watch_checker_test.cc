@@ -27,7 +27,7 @@ class Watches : public ::testing::Test {
   }
 
   std::vector<std::string> violations_;
-  WatchChecker checker_{[this](std::string violation) { violations_.push_back(std::move(violation)); }};
+  WatchChecker checker_{[this](const Violation& violation) { violations_.push_back(ToString(violation)); }};
   KvMachine a_, b_;
 };
 

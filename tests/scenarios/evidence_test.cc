@@ -17,35 +17,35 @@ Entry Put(uint64_t index, uint64_t term, const std::string& key, const std::stri
   return {.index = {index}, .term = {term}, .type = EntryType::kNormal, .data = Bytes(PutCommand(key, value))};
 }
 
-std::vector<std::string> Texts(const std::vector<Violation>& found) {
+std::vector<std::string> Texts(const std::vector<Counterexample>& found) {
   std::vector<std::string> texts;
   texts.reserve(found.size());
-  for (const Violation& evidence : found) texts.push_back(evidence.text);
+  for (const Counterexample& evidence : found) texts.push_back(evidence.text);
   return texts;
 }
 
 const AcknowledgedWrite kWrite{.by = "n1", .command = PutCommand("x", "1"), .at = {Term{1}, Index{1}}};
 
-TEST(Violation, AWriteInEveryLogIsNotLost) {
+TEST(Counterexample, AWriteInEveryLogIsNotLost) {
   const NodeLogs logs = {{"n1", {Put(1, 1, "x", "1")}}, {"n2", {Put(1, 1, "x", "1")}}};
   EXPECT_THAT(FindLostWrites({kWrite}, logs), IsEmpty());
 }
 
-TEST(Violation, AWriteInNoLogIsLost) {
+TEST(Counterexample, AWriteInNoLogIsLost) {
   const NodeLogs logs = {{"n1", {Put(1, 2, "x", "2")}}, {"n2", {}}};
   EXPECT_THAT(Texts(FindLostWrites({kWrite}, logs)),
               ElementsAre("put x=1 was acknowledged by n1 at index 1 (term 1) and is in no log: index 1 now holds "
                           "nothing on n2; put x=2 of term 2 on n1"));
 }
 
-TEST(Violation, AWriteThatOneLogLacksIsLost) {
+TEST(Counterexample, AWriteThatOneLogLacksIsLost) {
   const NodeLogs logs = {{"n1", {Put(1, 1, "x", "1")}}, {"n2", {Put(1, 1, "x", std::string("\0", 1))}}};
   EXPECT_THAT(Texts(FindLostWrites({kWrite}, logs)),
               ElementsAre("put x=1 was acknowledged by n1 at index 1 (term 1) and is not in the log of n2: index 1 now "
                           "holds put x=1 of term 1 on n1; put x=\\x00 of term 1 on n2"));
 }
 
-TEST(Violation, AWriteWithAnIdempotencyKeyIsFoundInTheLog) {
+TEST(Counterexample, AWriteWithAnIdempotencyKeyIsFoundInTheLog) {
   AcknowledgedWrite retried = kWrite;
   retried.command = WithIdempotencyKey(kWrite.command, "first");
   Entry entry = Put(1, 1, "x", "1");
@@ -53,11 +53,11 @@ TEST(Violation, AWriteWithAnIdempotencyKeyIsFoundInTheLog) {
   EXPECT_THAT(FindLostWrites({retried}, {{"n1", {entry}}}), IsEmpty());
 }
 
-TEST(Violation, AnEqualWriteAtAnotherIndexDoesNotHideALoss) {
+TEST(Counterexample, AnEqualWriteAtAnotherIndexDoesNotHideALoss) {
   EXPECT_EQ(FindLostWrites({kWrite}, {{"n1", {Put(1, 2, "y", "2"), Put(2, 2, "x", "1")}}}).size(), 1u);
 }
 
-TEST(Violation, ACompactedLogIsCheckedFromItsFirstEntry) {
+TEST(Counterexample, ACompactedLogIsCheckedFromItsFirstEntry) {
   const NodeLogs logs = {{"n1", {Put(5, 2, "y", "2"), Put(6, 2, "z", "3")}}};
   EXPECT_THAT(FindLostWrites({kWrite}, logs), IsEmpty());
   const AcknowledgedWrite later{.by = "n1", .command = PutCommand("x", "1"), .at = {Term{1}, Index{6}}};
@@ -66,7 +66,7 @@ TEST(Violation, ACompactedLogIsCheckedFromItsFirstEntry) {
                           "put z=3 of term 2 on n1"));
 }
 
-TEST(Violation, TwoWritesAcknowledgedAtTheSameIndexAreReported) {
+TEST(Counterexample, TwoWritesAcknowledgedAtTheSameIndexAreReported) {
   const AcknowledgedWrite other{.by = "n2", .command = PutCommand("x", "2"), .at = {Term{2}, Index{1}}};
   EXPECT_THAT(Texts(FindDuplicateIndexes({kWrite, other})),
               ElementsAre("put x=1 was acknowledged by n1 at index 1 (term 1), and put x=2 was acknowledged by n2 at "
@@ -74,13 +74,13 @@ TEST(Violation, TwoWritesAcknowledgedAtTheSameIndexAreReported) {
   EXPECT_THAT(FindDuplicateIndexes({kWrite}), IsEmpty());
 }
 
-TEST(Violation, EntriesWithTheSameIndexAndTermMustHaveTheSameCommand) {
+TEST(Counterexample, EntriesWithTheSameIndexAndTermMustHaveTheSameCommand) {
   EXPECT_THAT(FindLogMismatches({{"n1", {Put(1, 1, "x", "1")}}, {"n2", {Put(1, 2, "x", "2")}}}), IsEmpty());
   EXPECT_THAT(Texts(FindLogMismatches({{"n1", {Put(1, 1, "x", "1")}}, {"n2", {Put(1, 1, "x", "2")}}})),
               ElementsAre("at index 1 and term 1 the log of n1 holds put x=1, that of n2 holds put x=2"));
 }
 
-TEST(Violation, AHistoryThatIsNotLinearizableIsReported) {
+TEST(Counterexample, AHistoryThatIsNotLinearizableIsReported) {
   const auto at = [](int ms) { return Time(std::chrono::milliseconds(ms)); };
   Operation put{
       .client = 1, .kind = Operation::Kind::kPut, .key = "x", .value = "1", .invoked = at(0), .returned = at(1)};
