@@ -1,4 +1,5 @@
 // The JSON that the lab's engine reads and writes: experiments, incidents and traces (see lab/README.md).
+import type { TraceEvent } from "@/api/traceEvents";
 
 export interface Action {
   at_ms: number;
@@ -130,62 +131,6 @@ export interface Protection {
   words: string;
   group: string;
   explanation: string;
-}
-
-export type LogEntry = [index: number, term: number, command: string];
-
-// One event of a simulated run, with its time `t` and its type `e`. Other fields depend on the type (see chaos/trace/trace.h).
-export interface TraceEvent {
-  t: number;
-  e: string;
-  node?: string;
-  n?: number;
-  from?: string | number;
-  to?: string;
-  kind?: string;
-  answers?: number;
-  why?: string;
-  what?: string;
-  role?: string;
-  term?: number;
-  leader?: string;
-  for?: string;
-  voted_for?: string;
-  index?: number;
-  entries?: LogEntry[] | number;
-  base?: [number, number];
-  prev?: [number, number];
-  last?: [number, number];
-  conflict?: [index: number, term: number];
-  commit?: number;
-  deadline?: number;
-  progress?: Record<string, [next: number, match: number]>;
-  cut?: [from: string, to: string][];
-  pre_vote?: boolean;
-  checker?: string;
-  key?: string;
-  value?: string | null;
-  state?: Record<string, string>;
-  bytes?: number;
-  torn_bytes?: number;
-  op?: number;
-  client?: number;
-  attempt?: number;
-  do?: string;
-  outcome?: string;
-  text?: string;
-  action?: number;
-  nodes?: string[];
-  number?: number;
-  at?: number;
-  voters?: string[];
-  outgoing?: string[];
-  learners?: string[];
-  learn?: string[];
-  promote?: boolean;
-  vote?: string[];
-  leave?: string[];
-  replace?: string;
 }
 
 export interface Trace {

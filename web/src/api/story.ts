@@ -21,6 +21,8 @@ export interface StepNode {
   member: "voter" | "learner" | "none";
   // The peers that the node's messages do not reach.
   cut: string[];
+  // The peers whose messages do not reach the node.
+  deaf: string[];
   faults: string[];
   // The last index that the node's snapshot covers.
   base: number;

@@ -1,6 +1,7 @@
 // A small story for the tests of the lab's page: an isolated leader confirms a write, and later deletes it.
-import type { Incident, LabDocument, Protection, Trace, TraceEvent } from "@/api/lab";
+import type { Incident, LabDocument, Protection, Trace } from "@/api/lab";
 import type { Step, StepEntry, StepNode, Story } from "@/api/story";
+import type { TraceEvent } from "@/api/traceEvents";
 
 export const labDocument: LabDocument = {
   title: "A lost write",
@@ -78,7 +79,19 @@ export const traceOf = (events: TraceEvent[]): Trace => ({
 export function nodeOf(id: string, log: StepEntry[], fields: Partial<StepNode> = {}): StepNode {
   const last = log.at(-1)?.index ?? 0;
   const indexes = { base: 0, commit: last, durable: last, last };
-  return { id, role: "follower", term: 1, vote: "", member: "voter", cut: [], faults: [], ...indexes, log, ...fields };
+  return {
+    id,
+    role: "follower",
+    term: 1,
+    vote: "",
+    member: "voter",
+    cut: [],
+    deaf: [],
+    faults: [],
+    ...indexes,
+    log,
+    ...fields,
+  };
 }
 
 export function stepWith(t: number, text: string, nodes: StepNode[], key = `step:${t}`): Step {
@@ -88,10 +101,10 @@ export function stepWith(t: number, text: string, nodes: StepNode[], key = `step
 const noOp = { index: 1, term: 1, text: "" };
 const write = { index: 2, term: 1, text: "k=v", focus: true };
 const follower = nodeOf("n2", [noOp]);
-const isolated: Partial<StepNode> = { role: "leader", faults: ["cut off"] };
+const isolated: Partial<StepNode> = { role: "leader", cut: ["n2"], deaf: ["n2"], faults: ["cut off"] };
 const election = stepWith(10, "n1 is elected.", [nodeOf("n1", [noOp], { role: "leader" }), follower]);
 const deletion = stepWith(60, "n1 deletes k=v.", [nodeOf("n1", [noOp], { removed: [write] }), follower]);
-const trace = traceOf([10, 30, 60].map((t) => ({ t, e: "note" })));
+const trace = traceOf([10, 30, 60].map((t) => ({ t, e: "note", node: "n1", text: "" })));
 
 export const story: Story = {
   document: labDocument,

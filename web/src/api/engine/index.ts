@@ -17,6 +17,19 @@ export const host: "server" | "site" | "file" = savedDocument ? "file" : isSite 
 const BAD_DOCUMENT = 2;
 const OUT_OF_MEMORY = 3;
 
+// The command has succeeded, but has nothing to print. The message says why.
+export class NoResultError extends Error {}
+
+// The engine has aborted, usually because an assertion has failed. `reason` is the first line of its report.
+export class EngineCrash extends Error {
+  readonly reason: string;
+
+  constructor(report: string) {
+    super(`The lab's engine has crashed. Please report this bug: ${report}`);
+    this.reason = report.split("\n")[0]!;
+  }
+}
+
 // Runs a command of raftly-lab. Returns the JSON that it prints, and the lines that it writes to standard error.
 export async function call<Output>(args: string[], input = "", options?: RunOptions): Promise<[Output, string[]]> {
   const { exitCode, output, errors } = await enqueue({ args, input }, options);
@@ -24,7 +37,8 @@ export async function call<Output>(args: string[], input = "", options?: RunOpti
   if (exitCode === OUT_OF_MEMORY) {
     throw new Error("The experiment needs more memory than the page may use. Shorten it, or run it with raftly-lab.");
   }
-  if (exitCode > OUT_OF_MEMORY) throw new Error(`The lab's engine has crashed. Please report this bug: ${message}`);
+  if (exitCode > OUT_OF_MEMORY) throw new EngineCrash(message);
+  if (exitCode === 0 && output === "") throw new NoResultError(message);
   if (exitCode === BAD_DOCUMENT || output === "") throw new Error(message);
   return [JSON.parse(output) as Output, message.split("\n")];
 }

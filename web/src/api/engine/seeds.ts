@@ -1,5 +1,5 @@
 // Runs seeds of the simulator in the lab's engine, and shrinks the seeds that fail.
-import { call, shrinkExperiment } from "@/api/engine";
+import { call, EngineCrash, shrinkExperiment } from "@/api/engine";
 import type { Experiment } from "@/api/lab";
 
 export interface SeedResult {
@@ -35,9 +35,8 @@ export async function runSeed(seed: number, off: string[], signal: AbortSignal):
   try {
     return (await call<SeedResult>(["seeds", `${seed}`, off.join(",")], "", { signal, parallel: true }))[0];
   } catch (error) {
-    const assertion = /invariant violated: .*/.exec(String(error));
-    if (!assertion) throw error;
-    return { seed, passed: false, ms: 0, faults: 0, operations: 0, violation: assertion[0] };
+    if (!(error instanceof EngineCrash)) throw error;
+    return { seed, passed: false, ms: 0, faults: 0, operations: 0, violation: error.reason };
   }
 }
 

@@ -1,4 +1,5 @@
 // Shows the state of every node at the selected time.
+import type { LogEntry } from "@/api/traceEvents";
 import { classNames } from "@/components/classNames";
 import { Panel } from "@/components/Panel";
 import { getNonVoterRole } from "@/features/lab/diagram/members";
@@ -13,7 +14,7 @@ const COLOURS: Record<string, string> = {
 };
 const ENTRIES = 6;
 
-function Entry({ node, entry: [index, term, command] }: { node: ReplayedNode; entry: [number, number, string] }) {
+function Entry({ node, entry: [index, term, command] }: { node: ReplayedNode; entry: LogEntry }) {
   const durable = index <= node.durable;
   const committed = index <= node.commit;
   return (

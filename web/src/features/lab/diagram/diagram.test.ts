@@ -1,6 +1,6 @@
 // Tests the data and the geometry of the lab's space-time diagram.
 import { describe, expect, it } from "vitest";
-import type { TraceEvent } from "@/api/lab";
+import type { TraceEvent } from "@/api/traceEvents";
 import { diagramOf, inFlight, type Call } from "@/features/lab/diagram/diagramData";
 import { placeCalls } from "@/features/lab/diagram/drawCalls";
 import { lineOf, messageAt, styleOf } from "@/features/lab/diagram/drawMessages";
@@ -18,10 +18,10 @@ const trace = traceOf([
   { t: 13, e: "sent", n: 2, from: "n1", to: "n2", kind: "append" },
   { t: 14, e: "lost", n: 2, why: "cut" },
   { t: 15, e: "log", node: "n1", entries: [[1, 4, "put k=new"]] },
-  { t: 16, e: "durable", node: "n1", index: 1 },
+  { t: 16, e: "durable", node: "n1", index: 1, term: 4, voted_for: "n1" },
   { t: 17, e: "commit", node: "n1", index: 1 },
   { t: 18, e: "apply", node: "n1", index: 1, term: 4, key: "k", value: "new" },
-  { t: 20, e: "call", op: 0, node: "n1", do: "get", key: "k", text: "get k" },
+  { t: 20, e: "call", op: 0, client: 0, attempt: 1, node: "n1", do: "get", key: "k", text: "get k" },
   { t: 25, e: "answer", op: 0, outcome: "ok", value: "new", text: "new" },
   { t: 30, e: "process", node: "n1", what: "killed" },
   { t: 40, e: "cut", node: "n2", from: 5, entries: 1, leader: "n1" },
@@ -88,9 +88,9 @@ describe("a diagram", () => {
   });
   it("contains every attempt of a client, also one that found no leader", () => {
     const retried = traceOf([
-      { t: 1, e: "call", op: 0, text: "put k=v" },
+      { t: 1, e: "call", op: 0, client: 0, attempt: 1, do: "put", key: "k", text: "put k=v" },
       { t: 1, e: "answer", op: 0, outcome: "refused", text: "refused" },
-      { t: 5, e: "call", op: 0, node: "n2", text: "put k=v" },
+      { t: 5, e: "call", op: 0, client: 0, attempt: 2, node: "n2", do: "put", key: "k", text: "put k=v" },
       { t: 7, e: "answer", op: 0, outcome: "ok", text: "OK" },
     ]);
     expect(diagramOf(retried).calls).toMatchObject([
@@ -103,7 +103,7 @@ describe("a diagram", () => {
       { t: 1, e: "sent", n: 1, from: "n1", to: "n2", kind: "heartbeat" },
       { t: 2, e: "sent", n: 2, from: "n2", to: "n1", kind: "appended", answers: 1 },
       { t: 3, e: "sent", n: 3, from: "n1", to: "n2", kind: "append" },
-      ...[1, 2, 3].map((n) => ({ t: 4, e: "lost", n, why: "cut" })),
+      ...[1, 2, 3].map((n): TraceEvent => ({ t: 4, e: "lost", n, why: "cut" })),
     ]);
     expect(diagramOf(lost).messages.map(styleOf)).toEqual(["lostHeartbeat", "lostHeartbeat", "lost"]);
   });

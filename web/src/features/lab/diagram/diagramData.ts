@@ -1,5 +1,6 @@
 // Extracts what a diagram shows, such as messages, node roles and faults, from the event trace of a simulated run.
-import type { Trace, TraceEvent } from "@/api/lab";
+import type { Trace } from "@/api/lab";
+import { nodeOfEvent, type TraceEvent } from "@/api/traceEvents";
 import {
   isSpare,
   EMPTY_CONFIGURATION,
@@ -66,7 +67,7 @@ export interface DiagramData {
   actions: { t: number; label: string; event: number }[];
 }
 
-function actionLabel(event: TraceEvent): string {
+function actionLabel(event: TraceEvent<"action">): string {
   const request = describeMembershipRequest(event);
   return [event.do, ...(event.nodes ?? []), request && `(${request})`, event.why && `(${event.why})`]
     .filter(Boolean)
@@ -101,32 +102,32 @@ export function diagramOf(trace: Trace): DiagramData {
   };
 
   trace.events.forEach((event, index) => {
-    const node = at(event.node);
+    const node = at(nodeOfEvent(event));
     switch (event.e) {
       case "sent":
-        messages.set(event.n!, {
-          number: event.n!,
+        messages.set(event.n, {
+          number: event.n,
           from: at(event.from),
           to: at(event.to),
           sent: event.t,
           until: end,
-          kind: event.kind ?? "",
+          kind: event.kind,
           heartbeat: (messages.get(event.answers ?? -1) ?? event).kind === "heartbeat",
           event: index,
         });
         break;
       case "arrived":
       case "lost": {
-        const message = messages.get(event.n!);
+        const message = messages.get(event.n);
         // A duplicated message arrives more than once. Its line ends at the first arrival.
         if (message && message.until === end) message.until = event.t;
-        if (message && event.e === "lost") message.lost = event.why ?? "lost";
+        if (message && event.e === "lost") message.lost = event.why;
         break;
       }
       case "recovered":
         change(node, event.t, {
           role: "Follower",
-          term: event.term ?? 0,
+          term: event.term,
           nonVoterRole: open[node]!.nonVoterRole === empty ? empty : undefined,
         });
         break;
@@ -140,41 +141,41 @@ export function diagramOf(trace: Trace): DiagramData {
         if (event.outcome !== "ok") marks.push({ t: event.t, node, what: "no_change", event: index });
         break;
       case "role":
-        change(node, event.t, { role: event.role!, term: event.term! });
+        change(node, event.t, { role: event.role, term: event.term });
         break;
       case "process":
         if (event.what === "paused") change(node, event.t, { role: "paused" });
         else if (event.what === "resumed") change(node, event.t, { role: "Follower" });
         else if (event.what === "lost_directory") change(node, event.t, { nonVoterRole: empty });
-        else if (!["started", "aborted"].includes(event.what!)) change(node, event.t, { role: "down" });
-        if (event.what !== "started" || event.t > 0) marks.push({ t: event.t, node, what: event.what!, event: index });
+        else if (event.what !== "started" && event.what !== "aborted") change(node, event.t, { role: "down" });
+        if (event.what !== "started" || event.t > 0) marks.push({ t: event.t, node, what: event.what, event: index });
         break;
       case "disk":
-        marks.push({ t: event.t, node, what: event.what!, event: index });
+        marks.push({ t: event.t, node, what: event.what, event: index });
         break;
       case "cut":
         marks.push({ t: event.t, node, what: "cut", event: index });
         break;
       case "call": {
-        const call = { op: event.op!, node, begin: event.t, end, outcome: "open", label: event.text!, event: index };
+        const call = { op: event.op, node, begin: event.t, end, outcome: "open", label: event.text, event: index };
         latestAttempts.set(call.op, call);
         calls.push(call);
         break;
       }
       case "answer": {
-        const call = latestAttempts.get(event.op!);
+        const call = latestAttempts.get(event.op);
         if (!call) break;
         call.end = event.t;
-        call.outcome = event.outcome!;
+        call.outcome = event.outcome;
         call.answer = index;
         call.label += ` → ${event.text}`;
         break;
       }
       case "action":
-        if (!CLIENTS.has(event.do!)) actions.push({ t: event.t, label: actionLabel(event), event: index });
+        if (!CLIENTS.has(event.do)) actions.push({ t: event.t, label: actionLabel(event), event: index });
         break;
       case "fault":
-        actions.push({ t: event.t, label: event.what!, event: index });
+        actions.push({ t: event.t, label: event.what, event: index });
         break;
     }
   });

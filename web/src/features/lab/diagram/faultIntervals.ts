@@ -31,8 +31,8 @@ export function getFaultIntervals(trace: Trace, at: (id: unknown) => number, end
   for (const event of trace.events) {
     if (event.e === "closing") for (const key of [...open.keys()]) close(event.t, key);
     if (event.e !== "action") continue;
-    const action = event.action === undefined ? undefined : trace.experiment.actions[event.action];
-    const kind = FAULT_CATEGORIES[event.do!];
+    const action = trace.experiment.actions[event.action];
+    const kind = FAULT_CATEGORIES[event.do];
     const nodes = (event.nodes ?? []).map(at);
     if (event.do === "heal") {
       for (const key of [...open.keys()]) {

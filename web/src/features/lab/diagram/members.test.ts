@@ -1,6 +1,7 @@
 // Tests membership changes in diagrams and in the replay of traces.
 import { expect, it } from "vitest";
-import type { Trace, TraceEvent } from "@/api/lab";
+import type { Trace } from "@/api/lab";
+import type { TraceEvent } from "@/api/traceEvents";
 import { formatConfiguration } from "@/state/configuration";
 import { TraceReplay } from "@/features/lab/diagram/traceReplay";
 import { diagramOf } from "@/features/lab/diagram/diagramData";
@@ -19,7 +20,7 @@ it("shows why a node does not vote, and describes membership actions", () => {
     { t: 10, e: "members", node: "n2", at: 2, voters: ["n1"], learners: ["n2"] },
     { t: 20, e: "members", node: "n2", at: 3, voters: ["n1", "n2"], outgoing: ["n1"] },
     { t: 30, e: "members", node: "n2", at: 4, voters: ["n1"], outgoing: ["n1", "n2"] },
-    { t: 35, e: "change", action: 0, node: "n1", outcome: "failed", why: "another change is in progress" },
+    { t: 35, e: "change", action: 0, node: "n1", outcome: "refused", why: "another change is in progress" },
     { t: 40, e: "members", node: "n2", at: 5, voters: ["n1"] },
     { t: 50, e: "process", node: "n2", what: "lost_directory" },
     { t: 50, e: "recovered", node: "n2", term: 0, voted_for: "", base: [0, 0], entries: [] },

@@ -1,5 +1,6 @@
 // Replays a trace, to get the state of every node at any time.
-import type { LogEntry, Trace, TraceEvent } from "@/api/lab";
+import type { Trace } from "@/api/lab";
+import { nodeOfEvent, type LogEntry, type TraceEvent } from "@/api/traceEvents";
 import { isSpare, EMPTY_CONFIGURATION } from "@/features/lab/diagram/members";
 import { type Configuration, configurationOf } from "@/state/configuration";
 
@@ -20,9 +21,9 @@ export interface ReplayedNode {
   // The cluster's members as this node sees them; undefined until the trace reports them.
   members?: Configuration;
   // When the node's election timer runs out. Only an experiment with `trace_cores` reports this time.
-  deadline?: TraceEvent["deadline"];
+  deadline?: TraceEvent<"core">["deadline"];
   // A leader's nextIndex and matchIndex for each peer. Only an experiment with `trace_cores` reports these indexes.
-  progress?: TraceEvent["progress"];
+  progress?: TraceEvent<"core">["progress"];
 }
 
 const createNode = (id: string): ReplayedNode => ({
@@ -50,7 +51,7 @@ function applyEvent(node: ReplayedNode, event: TraceEvent): void {
         up: true,
         term: event.term,
         vote: event.voted_for,
-        base: event.base![0],
+        base: event.base[0],
         log: event.entries,
         deadline: undefined,
         progress: undefined,
@@ -61,53 +62,53 @@ function applyEvent(node: ReplayedNode, event: TraceEvent): void {
     case "process":
       if (event.what === "paused" || event.what === "resumed") node.paused = event.what === "paused";
       else if (event.what === "lost_directory") node.members = EMPTY_CONFIGURATION;
-      else if (!["started", "aborted"].includes(event.what!)) node.up = false;
+      else if (event.what !== "started" && event.what !== "aborted") node.up = false;
       break;
     case "members":
       node.members = configurationOf(event);
       break;
     case "role":
       if (event.term !== node.term) node.vote = "";
-      node.role = event.role!;
-      node.term = event.term!;
+      node.role = event.role;
+      node.term = event.term;
       break;
     case "leader":
       if (event.term !== node.term) node.vote = "";
-      node.leader = event.leader!;
-      node.term = event.term!;
+      node.leader = event.leader;
+      node.term = event.term;
       break;
     case "term":
       if (event.term !== node.term) node.vote = "";
-      node.term = event.term!;
+      node.term = event.term;
       break;
     case "vote":
-      node.vote = event.for!;
-      node.term = event.term!;
+      node.vote = event.for;
+      node.term = event.term;
       break;
     case "core":
-      node.vote = event.voted_for!;
+      node.vote = event.voted_for;
       node.deadline = event.deadline;
       node.progress = event.progress;
       break;
     case "log":
-      node.log = [...node.log, ...(event.entries as LogEntry[])];
+      node.log = [...node.log, ...event.entries];
       break;
     case "cut":
-      node.log = node.log.filter(([index]) => index < (event.from as number));
+      node.log = node.log.filter(([index]) => index < event.from);
       node.durable = Math.min(node.durable, last(node));
       break;
     case "base":
-      node.base = event.index!;
-      node.log = node.log.filter(([index]) => index > event.index!);
+      node.base = event.index;
+      node.log = node.log.filter(([index]) => index > event.index);
       break;
     case "durable":
-      node.durable = event.index!;
+      node.durable = event.index;
       break;
     case "commit":
-      node.commit = event.index!;
+      node.commit = event.index;
       break;
     case "apply":
-      node.applied = event.index!;
+      node.applied = event.index;
       node.registers = event.state ?? node.registers;
       if (event.key !== undefined) {
         const { [event.key]: _, ...others } = node.registers;
@@ -115,8 +116,8 @@ function applyEvent(node: ReplayedNode, event: TraceEvent): void {
       }
       break;
     case "loaded":
-      node.applied = event.index!;
-      node.registers = event.state!;
+      node.applied = event.index;
+      node.registers = event.state;
       break;
   }
 }
@@ -171,7 +172,7 @@ export class TraceReplay {
   }
 
   private applyEvent(nodes: ReplayedNode[], event: TraceEvent): void {
-    const node = event.node === undefined ? undefined : this.nodeIndex.get(event.node);
+    const node = this.nodeIndex.get(nodeOfEvent(event) ?? "");
     if (node !== undefined) applyEvent(nodes[node]!, event);
   }
 }

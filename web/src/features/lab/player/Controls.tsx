@@ -30,7 +30,12 @@ interface ControlsProps {
 
 export function Controls({ unit, playing, onPlay, onStep, time, length, timeText, onSeek, ...rest }: ControlsProps) {
   const button = (name: string, icon: keyof typeof ICONS, onClick: () => void) => (
-    <Button aria-label={name} title={name} variant={name.endsWith(unit) ? "plain" : "primary"} onClick={onClick}>
+    <Button
+      aria-label={name}
+      title={name}
+      variant={icon === "previous" || icon === "next" ? "plain" : "primary"}
+      onClick={onClick}
+    >
       <svg viewBox="0 0 16 16" aria-hidden="true" className="my-0.5 size-4 fill-current">
         <path d={ICONS[icon]} />
       </svg>

@@ -66,7 +66,7 @@ function Voters({ node }: { node: SceneNode }) {
   ));
 }
 
-function EntryBox({ entry: { text, state, notes } }: { entry: Entry }) {
+function EntryBox({ entry: { text, state, notes, commitNote } }: { entry: Entry }) {
   const [style, mark] = LOOKS[state];
   return (
     <p
@@ -97,7 +97,7 @@ function EntryBox({ entry: { text, state, notes } }: { entry: Entry }) {
       {/* In a narrow column, only the box's look says whether the entry is committed. */}
       <span className="flex flex-wrap justify-center gap-x-[0.6em] text-[0.75em]">
         {notes.map((note) => (
-          <span key={note} className={note.endsWith("committed") ? "@max-[7em]:hidden" : ""}>
+          <span key={note} className={note === commitNote ? "@max-[7em]:hidden" : ""}>
             {note}
           </span>
         ))}
@@ -134,7 +134,7 @@ function Row({ entries, neighbours }: { entries: Entry[]; neighbours: Entry[][] 
 
 // With `hasDisks`, a new entry appears in memory, and moves to the disk when the node syncs.
 function Log({ node, scene: { nodes, hasDisks } }: { node: SceneNode; scene: Scene }) {
-  const { entries = [], status, title } = node;
+  const { entries = [], status, hasNoPower } = node;
   const boxes = (inMemory: boolean) => {
     const others = nodes.includes(node) ? nodes.map((other) => rowsOf(other, inMemory)) : [];
     return rowsOf(node, inMemory).map((row, at) => (
@@ -142,12 +142,11 @@ function Log({ node, scene: { nodes, hasDisks } }: { node: SceneNode; scene: Sce
     ));
   };
   const label = (text: string) => <p className="text-[0.75em] leading-none text-muted">{text}</p>;
-  const isOff = title === "no power";
   if (status === "absent") return <div />;
   return (
     <div className="@container mx-auto flex w-full max-w-[13em] flex-col gap-[0.3em]">
       {hasDisks && (
-        <div className={classNames(SHELF, "min-h-[4.9em] border-dashed border-muted", isOff && "bg-line/60")}>
+        <div className={classNames(SHELF, "min-h-[4.9em] border-dashed border-muted", hasNoPower && "bg-line/60")}>
           {label("memory")}
           {boxes(true)}
         </div>

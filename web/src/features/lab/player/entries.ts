@@ -1,5 +1,5 @@
 // Derives how the picture shows the log of one node.
-import type { LogEntry } from "@/api/lab";
+import type { LogEntry } from "@/api/traceEvents";
 import type { ReplayedNode } from "@/features/lab/diagram/traceReplay";
 import { spaced, ticketOf } from "@/features/lab/player/exchange";
 import { entriesIn, isSame, type History, type PlacedEvent } from "@/features/lab/player/history";
@@ -12,38 +12,38 @@ export interface Entry {
   // committed, although the entry is on no disk or has never reached another node.
   state: "stored" | "uncommitted" | "committed" | "unsafe" | "outdated" | "corrupt" | "lost" | "summary";
   notes: string[];
+  // The one of `notes` that says whether the entry is committed.
+  commitNote?: string | false;
   inMemory: boolean;
 }
 
-const NO_OP = "a no-op";
 const MAX_ENTRIES = 4;
 const MAX_LOSSES = 2;
 const DAMAGES: Record<string, string> = { bad_sector: "unreadable", flip_bit: "corrupt" };
 
-export const isWrite = ([, , command]: LogEntry): boolean => !/^(a no-op|members |clock \+)/.test(command);
+export const isWrite = ([, , , kind]: LogEntry): boolean => kind === undefined;
 
-const holds = (event: PlacedEvent, entry: LogEntry) => entriesIn(event).some((other) => isSame(other, entry));
-
-const votersIn = ([, , command]: LogEntry) => /^members (\S*?),?( |$)/.exec(command)?.[1];
+const holds = (event: PlacedEvent<"log" | "recovered">, entry: LogEntry) =>
+  entriesIn(event).some((other) => isSame(other, entry));
 
 // Returns the text of an entry, or undefined if the picture leaves the entry out.
 export function labelOf(
   { history, details }: Pick<Moment, "history" | "details">,
   entry: LogEntry,
 ): string | undefined {
-  const [index, , command] = entry;
+  const [index, , command, kind, voters] = entry;
   if (isWrite(entry)) return spaced(command);
-  if (command === NO_OP) {
+  if (kind === "no_op") {
     const conflicts = history.losses.some((loss) => loss.entry[0] === index && replaces(history, entry, loss));
     const isShown = details.noops === "all" ? index > 1 : details.noops === "conflicting" && conflicts;
     return isShown ? (details.shop ? "empty entry" : "no-op") : undefined;
   }
-  if (command.includes("outgoing")) return "old + new voters";
+  if (kind === "joint_members") return "old + new voters";
   // Of the other configuration entries, only those that change the voters matter.
   const created = history.all("log").find((event) => holds(event, entry));
-  const [voters, before] = [votersIn(entry), created && history.membersOf(created.node!, created.position)];
-  if (!voters || !before || (voters === before.voters.join() && before.outgoing.length === 0)) return undefined;
-  return `list of ${voters.split(",").length} voters`;
+  const before = created && history.membersOf(created.node, created.position);
+  if (!voters || !before || (voters.join() === before.voters.join() && before.outgoing.length === 0)) return undefined;
+  return `list of ${voters.length} voters`;
 }
 
 function replaces(history: History, entry: LogEntry, loss: History["losses"][number]): boolean {
@@ -56,7 +56,8 @@ function replaces(history: History, entry: LogEntry, loss: History["losses"][num
 // not help.
 function isOnDisk(history: History, count: number, id: string, entry: LogEntry): boolean {
   const appended = history.last("log", count, (event) => event.node === id && holds(event, entry));
-  const isLater = ({ node, position }: PlacedEvent) => node === id && position > appended!.position && position < count;
+  const isLater = ({ node, position }: PlacedEvent<"recovered" | "disk" | "process">) =>
+    node === id && position > appended!.position && position < count;
   if (!appended || history.all("recovered").some(isLater)) return true;
   const sync = history.all("disk").find((event) => isLater(event) && event.what !== "found_unsynced");
   const stop = history.all("process").find((event) => isLater(event) && event.what === "power_lost");
@@ -64,7 +65,7 @@ function isOnDisk(history: History, count: number, id: string, entry: LogEntry):
 }
 
 // Returns the client's request that has created the entry.
-function callOf(history: History, entry: LogEntry): PlacedEvent | undefined {
+function callOf(history: History, entry: LogEntry): PlacedEvent<"call"> | undefined {
   const created = history.all("log").find((event) => holds(event, entry));
   return history.last("call", created?.position ?? 0, ({ text }) => text === entry[2]);
 }
@@ -72,15 +73,15 @@ function callOf(history: History, entry: LogEntry): PlacedEvent | undefined {
 // Returns what a fault has done to the entry on the node's disk, unless the node has read or repaired its log since.
 // The fault hits the last write whose key it names.
 function damageOf({ history, count }: Moment, id: string, entry: LogEntry): string | undefined {
-  const fault = history.last("action", count, (event) => event.nodes?.[0] === id && event.do! in DAMAGES);
+  const fault = history.last("action", count, (event) => event.nodes?.[0] === id && event.do in DAMAGES);
   if (!fault) return undefined;
-  const isLater = ({ node, position }: PlacedEvent) => node === id && position > fault.position;
+  const isLater = ({ node, position }: PlacedEvent<"recovered">) => node === id && position > fault.position;
   if (history.last("recovered", count, isLater)) return undefined;
-  const { text = "" } = history.trace.experiment.actions[fault.action!] ?? {};
+  const { text = "" } = history.trace.experiment.actions[fault.action] ?? {};
   const isNamed = (one: LogEntry) => text.split('"').some((word) => word === callOf(history, one)?.key);
   const { log } = history.replay.after(fault.position).find((node) => node.id === id)!;
   const hit = log.findLast(isNamed);
-  return hit && isSame(hit, entry) ? DAMAGES[fault.do!] : undefined;
+  return hit && isSame(hit, entry) ? DAMAGES[fault.do] : undefined;
 }
 
 function entryOf(moment: Moment, node: ReplayedNode, entry: LogEntry, lostAt?: number): Entry {
@@ -99,10 +100,11 @@ function entryOf(moment: Moment, node: ReplayedNode, entry: LogEntry, lostAt?: n
     notes: [details.terms && `term ${term}`, ticketOf(moment, call), note].filter((text): text is string => !!text),
     inMemory,
   });
+  const withCommitNote = (state: Entry["state"], note: string | false) => ({ ...look(state, note), commitNote: note });
   if (lostAt !== undefined) return look("lost", history.trace.events[lostAt]!.e === "cut" ? "deleted" : "lost");
   if (wasRead && original && original !== command) return look("corrupt", "corrupt");
   const snapshot = history.last("snapshot", count, (event) => event.node === node.id && event.what === "installed");
-  if (snapshot && index > snapshot.index! && term < snapshot.term!) return look("corrupt", "conflicts");
+  if (snapshot && index > snapshot.index && term < snapshot.term) return look("corrupt", "conflicts");
   const damage = damageOf(moment, node.id, entry);
   if (damage) return look("corrupt", damage);
   if (!details.committed || history.all("commit").length === 0) {
@@ -114,12 +116,12 @@ function entryOf(moment: Moment, node: ReplayedNode, entry: LogEntry, lostAt?: n
   if (index > node.commit) {
     // A node that has restarted, or that lags, does not know of every commit.
     const isApplied = history.last("apply", count, (event) => event.index === index && event.term === term);
-    return look("uncommitted", !isApplied && "not committed");
+    return withCommitNote("uncommitted", !isApplied && "not committed");
   }
   const isAlone = copies.length > 0 && copies.every((copy) => copy.node === node.id);
-  const isVolatile = inMemory && !copies.some((copy) => isOnDisk(history, count, copy.node!, entry));
+  const isVolatile = inMemory && !copies.some((copy) => isOnDisk(history, count, copy.node, entry));
   const isUnsafe = isVolatile || (isAlone && history.membersOf(node.id, count).voters.length > 1);
-  return isUnsafe ? look("unsafe", "believed committed") : look("committed", "committed");
+  return isUnsafe ? withCommitNote("unsafe", "believed committed") : withCommitNote("committed", "committed");
 }
 
 // A write that the node no longer has stays visible until the step ends. A write that was confirmed or applied

@@ -1,7 +1,6 @@
 // Reads from a trace what the clients have asked and what the nodes have answered. The picture draws them as one client.
-import type { TraceEvent } from "@/api/lab";
+import type { TraceEvent } from "@/api/traceEvents";
 import type { PlacedEvent } from "@/features/lab/player/history";
-import { NODE_IS_DOWN } from "@/features/lab/player/marks";
 import type { Moment } from "@/features/lab/player/moment";
 
 export interface Exchange {
@@ -21,31 +20,35 @@ export const spaced = (command: string): string =>
     .replace(/=.{41,}/s, "=<long value>")
     .replace(/\+?=/, " $&\u00a0");
 
-function requestOf({ do: verb, key, value, text = "" }: TraceEvent): string {
+function requestOf({ do: verb, key, value, text }: TraceEvent<"call">): string {
   if (verb === "get") return `What is ${key}?`;
   if (verb === "put") return `Store ${spaced(text)}`;
   return verb === "add" ? `Add ${value} to ${key}` : spaced(text);
 }
 
-export function answerOf(call: TraceEvent, answer: TraceEvent | undefined): Pick<Exchange, "outcome" | "answer"> {
+export function answerOf(
+  call: TraceEvent<"call">,
+  answer: TraceEvent<"answer"> | undefined,
+): Pick<Exchange, "outcome" | "answer"> {
   if (!answer) return { outcome: "waiting", answer: "No answer yet" };
   if (!call.node) return { outcome: "failed", answer: "No leader found" };
-  if (answer.why === NODE_IS_DOWN) return { outcome: "failed", answer: "No connection" };
+  if (answer.down) return { outcome: "failed", answer: "No connection" };
   if (answer.outcome !== "ok")
     return { outcome: "failed", answer: answer.outcome === "unknown" ? "No answer" : "Refused" };
   return { outcome: "answered", answer: call.do === "get" ? (answer.value ?? "Not found") : "OK" };
 }
 
 // A scripted client attaches a request id to each write that it may retry. Nodes ignore the id without deduplication.
-export function ticketOf({ history, details }: Moment, call: PlacedEvent | undefined): string | undefined {
+export function ticketOf({ history, details }: Moment, call: PlacedEvent<"call"> | undefined): string | undefined {
   const { actions, off } = history.trace.experiment;
   if (!call || call.do === "get" || !details.tickets || off.includes("deduplication")) return undefined;
   const first = history.all("call").find(({ op }) => op === call.op)!;
-  const retries = actions[history.trace.events[first.position - 1]?.action ?? -1]?.retries;
+  const cause = history.trace.events[first.position - 1];
+  const retries = cause?.e === "action" && actions[cause.action]?.retries;
   return retries ? `${details.shop ? "ticket" : "request id"} ${call.op}` : undefined;
 }
 
-export function exchangeOf(moment: Moment, call: PlacedEvent, answer?: PlacedEvent): Exchange {
+export function exchangeOf(moment: Moment, call: PlacedEvent<"call">, answer?: PlacedEvent<"answer">): Exchange {
   const result = answerOf(call, answer);
   const isLost = () =>
     moment.history.losses.some(({ entry, position }) => entry[2] === call.text && position < answer!.position);
@@ -76,5 +79,5 @@ export function receiptsOf({ history, count }: Moment): string[] {
     .all("answer")
     .filter(({ position, outcome }) => position < count && outcome === "ok")
     .flatMap(({ op }) => writes.get(op) ?? [])
-    .flatMap((call) => (call.do === "get" ? [] : spaced(call.text ?? "")));
+    .flatMap((call) => (call.do === "get" ? [] : spaced(call.text)));
 }

@@ -1,11 +1,12 @@
 // Turns a run into a film. The film keeps the order of all events, but stretches time so that the eye can follow each
 // cause to its effect, and hurries through the time between two steps. All times of a film are real milliseconds.
 import type { Run, Step } from "@/api/story";
+import type { EventType } from "@/api/traceEvents";
 import { answerOf } from "@/features/lab/player/exchange";
 import type { Details } from "@/features/lab/player/details";
 import { FEW_NODES } from "@/features/lab/player/geometry";
 import { History, type PlacedEvent } from "@/features/lab/player/history";
-import { NODE_IS_DOWN, type Flight } from "@/features/lab/player/marks";
+import type { Flight } from "@/features/lab/player/marks";
 import { isAboutVotes, type Moment } from "@/features/lab/player/moment";
 import { messagesOf, spansOf, type Span } from "@/features/lab/player/spans";
 
@@ -14,7 +15,13 @@ const LOSS_SHOWN_MS = 600;
 const SYNC_MS = 600;
 const REST_MS = 600;
 // How long the film stands still after an event of these types.
-const PAUSES_MS: Record<string, number> = { campaign: 500, process: 500, links: 400, cut: 500, repair: 700 };
+const PAUSES_MS: Partial<Record<EventType, number>> = {
+  campaign: 500,
+  process: 500,
+  links: 400,
+  cut: 500,
+  repair: 700,
+};
 // By how much the film slows down simulated time, and the longest wait that this may cause in one part of a step.
 const SLOWDOWN = 8;
 const MAX_WAIT_MS = 1300;
@@ -95,7 +102,7 @@ export class Film {
       const message = messages.get(position);
       if (message) {
         const { event: sent, fate, text, tone } = message;
-        const ends = { from: String(sent.from), to: sent.to };
+        const ends = { from: sent.from, to: sent.to };
         const trip = travel({
           key: position,
           ...ends,
@@ -107,20 +114,23 @@ export class Film {
         this.awaited.set(fate?.position ?? -position, trip);
       }
       if (isShown && event.e === "call" && event.node) {
-        const text = event.do === "get" ? `${event.key}?` : (event.key ?? "write");
+        const text = event.do === "get" ? `${event.key}?` : event.key;
         now = travel({ key: position, from: undefined, to: event.node, text, tone: "client" }).end;
       }
-      const isHidden = event.role === "PreCandidate" && step.kind !== "campaign";
+      const isHidden = "role" in event && event.role === "PreCandidate" && step.kind !== "campaign";
       if (isShown && !isHidden)
-        pause = Math.max(pause, PAUSES_MS[event.what === "sync_failed" ? "repair" : event.e] ?? 0);
+        pause = Math.max(
+          pause,
+          PAUSES_MS[event.e === "disk" && event.what === "sync_failed" ? "repair" : event.e] ?? 0,
+        );
     }
     return Math.max(now, busy);
   }
 
   // A client that gives up, or cannot connect, gets no message.
-  private answerTrip(answer: PlacedEvent) {
+  private answerTrip(answer: PlacedEvent<"answer">) {
     const call = this.history.last("call", answer.position, ({ op }) => op === answer.op);
-    if (!call?.node || answer.outcome === "unknown" || answer.why === NODE_IS_DOWN) return undefined;
+    if (!call?.node || answer.outcome === "unknown" || answer.down) return undefined;
     return {
       key: answer.position,
       from: call.node,

@@ -1,18 +1,19 @@
 // An index of a trace, which tells what has happened before a certain event. A moment is given as a `count`: the number
 // of events that have happened. Nothing here requires that the trace has events of a certain type.
-import type { LogEntry, Trace, TraceEvent } from "@/api/lab";
+import type { Trace } from "@/api/lab";
+import type { EventType, LogEntry, TraceEvent } from "@/api/traceEvents";
 import { EMPTY_CONFIGURATION, isSpare } from "@/features/lab/diagram/members";
 import { TraceReplay } from "@/features/lab/diagram/traceReplay";
 import { configurationOf, type Configuration } from "@/state/configuration";
 
-export type PlacedEvent = TraceEvent & { position: number };
+export type PlacedEvent<Type extends EventType = EventType> = TraceEvent<Type> & { position: number };
 
 export interface Message {
   // The event that sent the message. For a reply, `request` is the event that sent the request.
-  event: PlacedEvent;
-  request: PlacedEvent | undefined;
+  event: PlacedEvent<"sent">;
+  request: PlacedEvent<"sent"> | undefined;
   // The message's first arrival, or its loss.
-  fate?: PlacedEvent;
+  fate?: PlacedEvent<"arrived" | "lost">;
 }
 
 // An entry that a node has deleted, or has lost in a restart.
@@ -22,7 +23,7 @@ export interface Loss {
   position: number;
 }
 
-export const entriesIn = ({ entries }: TraceEvent): LogEntry[] => (Array.isArray(entries) ? entries : []);
+export const entriesIn = ({ entries = [] }: TraceEvent<"log" | "recovered" | "sent">): LogEntry[] => entries;
 
 export const isSame = (a: LogEntry, b: LogEntry): boolean => a[0] === b[0] && a[1] === b[1];
 
@@ -30,7 +31,7 @@ export class History {
   readonly replay: TraceReplay;
   readonly messages: Message[];
   readonly losses: Loss[];
-  private readonly byType = new Map<string, PlacedEvent[]>();
+  private readonly byType = new Map<EventType, PlacedEvent[]>();
 
   constructor(readonly trace: Trace) {
     this.replay = new TraceReplay(trace);
@@ -40,11 +41,12 @@ export class History {
       if (!this.byType.has(event.e)) this.byType.set(event.e, []);
       this.all(event.e).push(event);
       if (event.e === "sent") messages.set(event.n, { event, request: messages.get(event.answers)?.event });
-      const message = (event.e === "arrived" || event.e === "lost") && messages.get(event.n);
+      if (event.e !== "arrived" && event.e !== "lost") return;
+      const message = messages.get(event.n);
       if (message) message.fate ??= event;
     });
     this.messages = [...messages.values()];
-    this.losses = [...this.all("cut"), ...this.all("recovered")].flatMap(({ node = "", position }) => {
+    this.losses = [...this.all("cut"), ...this.all("recovered")].flatMap(({ node, position }) => {
       const [before, after] = [position, position + 1].map((count) =>
         this.replay.after(count).find(({ id }) => id === node),
       );
@@ -53,11 +55,15 @@ export class History {
     });
   }
 
-  all(type: string): PlacedEvent[] {
-    return this.byType.get(type) ?? [];
+  all<Type extends EventType>(type: Type): PlacedEvent<Type>[] {
+    return (this.byType.get(type) ?? []) as PlacedEvent<Type>[];
   }
 
-  last(type: string, count: number, test: (event: PlacedEvent) => boolean = () => true): PlacedEvent | undefined {
+  last<Type extends EventType>(
+    type: Type,
+    count: number,
+    test: (event: PlacedEvent<Type>) => boolean = () => true,
+  ): PlacedEvent<Type> | undefined {
     return this.all(type).findLast((event) => event.position < count && test(event));
   }
 

@@ -1,10 +1,10 @@
 // Names the messages of a trace with the words of Figure 2 of the Raft paper, and chooses their marks in the picture.
-import type { TraceEvent } from "@/api/lab";
+import type { TraceEvent } from "@/api/traceEvents";
 
 // The event that sent a message. For a reply, `request` is the event that sent the request.
 export interface Sent {
-  event: TraceEvent;
-  request: TraceEvent | undefined;
+  event: TraceEvent<"sent">;
+  request: TraceEvent<"sent"> | undefined;
 }
 
 export interface Mark {
@@ -40,29 +40,31 @@ const REQUESTS: Record<string, [name: string, family: Family]> = {
   append: ["AppendEntries", "append"],
   heartbeat: ["Heartbeat", "heartbeat"],
 };
-export const NODE_IS_DOWN = "the node is down";
 const REFUSALS = ["not_granted", "mismatch", "refused"];
 
+// A node that starts asks its peers what they know about its data directory. That request is a pre-vote for term 0.
+const isStartupCheck = ({ kind, term }: TraceEvent<"sent">) => kind === "pre_vote" && term === 0;
+
 export function lookOf({ event, request }: Sent): MessageLook {
-  const { kind = "", term } = request ?? event;
-  // A node that starts asks its peers what they know about its data directory. That request is a pre-vote for term 0.
-  const isCheck = kind === "pre_vote" && term === 0;
+  const { kind } = request ?? event;
+  const isCheck = isStartupCheck(request ?? event);
   const [name, family] = isCheck ? ["Startup check", "other" as const] : (REQUESTS[kind] ?? [kind, "other" as const]);
   if (event.kind === "refused") return { name: "Error", family: "other", accepts: false };
   if (!request) return { name, family };
-  return { name: `${name} reply`, family, accepts: isCheck || !REFUSALS.includes(event.kind!) };
+  return { name: `${name} reply`, family, accepts: isCheck || !REFUSALS.includes(event.kind) };
 }
 
 // `labels` are the texts of the message's entries. An append whose entries the picture leaves out looks like a heartbeat.
 export function markOf(message: Sent, labels: string[]): Mark {
   const { name, family, accepts } = lookOf(message);
-  if (name === "Error" && message.event.why !== NODE_IS_DOWN) return { text: "refused", tone: "no" };
+  const { event } = message;
+  if (event.kind === "refused" && !event.down) return { text: "refused", tone: "no" };
   if (accepts !== undefined) {
     const [yes, no] = family === "vote" ? ["yes", "no"] : ["✓", "✕"];
     return { text: accepts ? yes : no, tone: family === "other" ? family : accepts ? "yes" : "no" };
   }
-  if (family === "vote") return { text: name === "PreVote" ? "pre-vote?" : "vote?", tone: family };
-  if (family === "other") return { text: name === "Startup check" ? "?" : name.replaceAll("_", " "), tone: family };
+  if (family === "vote") return { text: event.kind === "pre_vote" ? "pre-vote?" : "vote?", tone: family };
+  if (family === "other") return { text: isStartupCheck(event) ? "?" : name.replaceAll("_", " "), tone: family };
   if (labels.length === 0) return { text: "♥", tone: "heartbeat" };
   return { text: labels.length > 1 ? `${labels.length} entries` : labels[0]!.replace(/ \+?=.*/s, ""), tone: "append" };
 }

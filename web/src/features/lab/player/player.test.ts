@@ -137,7 +137,9 @@ describe("a screen shows what its text is about:", () => {
 it("the picture omits the logs, disks and timers that a trace lacks", async () => {
   const { on: run } = await tell(LESSONS[0]!.parts[1]!);
   const types = ["sent", "arrived", "lost", "role", "term"];
-  const events = run.trace.events.map((event) => (types.includes(event.e) ? event : { t: event.t, e: "note" }));
+  const events = run.trace.events.map((event) =>
+    types.includes(event.e) ? event : { t: event.t, e: "note" as const, node: "", text: "" },
+  );
   const film = new Film({ ...run, trace: { ...run.trace, events } }, { ...RAFT_DETAILS, disks: true });
   const scene = sceneOf(film.momentOf(0));
   expect(describeScene(scene)).toBe("n1 (follower, term 1). n2 (follower, term 1). n3 (leader, term 1, 3 of 3 votes).");

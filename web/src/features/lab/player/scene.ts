@@ -1,5 +1,5 @@
 // Derives what the picture shows at one moment of a run, apart from the messages in flight.
-import type { TraceEvent } from "@/api/lab";
+import { nodeOfEvent, type TraceEvent, type VoteRejection } from "@/api/traceEvents";
 import type { ReplayedNode } from "@/features/lab/diagram/traceReplay";
 import { currentExchange, receiptsOf, type Exchange } from "@/features/lab/player/exchange";
 import { entriesOf, type Entry } from "@/features/lab/player/entries";
@@ -20,6 +20,7 @@ export interface SceneNode {
   status: ReturnType<typeof statusOf> | "absent";
   // The role in the learner's words, or why the node does not run.
   title: string;
+  hasNoPower: boolean;
   term: number | undefined;
   // When the election timer runs out, if the picture shows the timer.
   deadline: number | undefined;
@@ -50,39 +51,49 @@ const STOPS: Record<string, string> = {
   paused: "frozen",
   started: "starting",
 };
-const REFUSALS: Record<string, string> = {
-  "there is a live leader": "has a leader",
-  "voted for another": "has voted",
-  "its log is behind": "log is behind",
-  "its term is outdated": "old term",
-  "not a member of this cluster": "no member",
-};
-const NOTES: Record<string, Note> = {
-  "action fail_sync": { text: "next sync will fail", bad: true },
-  "disk sync_failed": { text: "sync failed", bad: true },
-  "process lost_directory": { text: "new, empty disk", bad: true },
-  "repair found": { text: "finds corrupt data", bad: true },
-  "repair done": { text: "has repaired its data" },
-  "snapshot installed": { text: "gets a snapshot" },
+const REFUSALS: Partial<Record<VoteRejection, string>> = {
+  leader_alive: "has a leader",
+  voted_for_other: "has voted",
+  log_behind: "log is behind",
+  old_term: "old term",
+  non_member: "no member",
+  no_voting_right: "may not vote",
 };
 
 // Describes an event of a node that leaves no other mark in the picture.
-function noteOn(event: TraceEvent, { details, step }: Moment): Note | false | undefined {
+function noteOn(event: TraceEvent, { details, step }: Moment): Note | false {
   const showsVotes = details.votes && isAboutVotes(step);
-  const reason = REFUSALS[event.why!] ?? (event.why?.includes("may not vote") && "may not vote");
-  if (event.e === "vote") return showsVotes && event.for !== event.node && { text: `votes for ${event.for}` };
-  if (event.e === "no_vote") {
-    return showsVotes && { text: `refuses ${event.for}${reason ? `: ${reason}` : ""}`, bad: true };
+  switch (event.e) {
+    case "vote":
+      return showsVotes && event.for !== event.node && { text: `votes for ${event.for}` };
+    case "no_vote": {
+      const reason = REFUSALS[event.rejection];
+      return showsVotes && { text: `refuses ${event.for}${reason ? `: ${reason}` : ""}`, bad: true };
+    }
+    case "recovered":
+      return !!event.torn_bytes && { text: "removes a half-written entry" };
+    case "action":
+      return event.do === "fail_sync" && { text: "next sync will fail", bad: true };
+    case "disk":
+      return event.what === "sync_failed" && { text: "sync failed", bad: true };
+    case "process":
+      return event.what === "lost_directory" && { text: "new, empty disk", bad: true };
+    case "repair":
+      if (event.what === "found") return { text: "finds corrupt data", bad: true };
+      return event.what === "done" && { text: "has repaired its data" };
+    case "snapshot":
+      return event.what === "installed" && { text: "gets a snapshot" };
+    default:
+      return false;
   }
-  if (event.torn_bytes) return { text: "removes a half-written entry" };
-  return NOTES[`${event.e} ${event.what ?? event.do}`];
 }
 
 // Names the troubles that neither the node's role nor its log shows.
 function troublesOf({ history, count, step }: Moment, { id, up, role }: ReplayedNode): Note[] {
   if (!step) return [];
   const [first = 0] = step.events;
-  const isDeposed = step.kind === "step_down" && step.bad && first < count && history.trace.events[first]?.node === id;
+  const isDeposed =
+    step.kind === "step_down" && step.bad && first < count && nodeOfEvent(history.trace.events[first]) === id;
   const waits = !up && history.last("repair", count, ({ node }) => node === id)?.what === "waits";
   const isDelayed = (peer: string) => {
     const delay = history.last(
@@ -91,7 +102,7 @@ function troublesOf({ history, count, step }: Moment, { id, up, role }: Replayed
       (event) => event.do === "delay" && event.nodes?.join() === `${id},${peer}`,
     );
     const heal = history.last("action", count, (event) => event.do === "heal");
-    return delay && delay.position > (heal?.position ?? -1) && history.trace.experiment.actions[delay.action!]?.ms;
+    return delay && delay.position > (heal?.position ?? -1) && history.trace.experiment.actions[delay.action]?.ms;
   };
   const peers = history.trace.nodes.filter((peer) => peer !== id);
   const { voters } = history.membersOf(id, count);
@@ -106,12 +117,14 @@ function troublesOf({ history, count, step }: Moment, { id, up, role }: Replayed
 
 function notesOf(moment: Moment, node: ReplayedNode): Note[] {
   const { history, count, since, step, previous } = moment;
-  const own = history.trace.events.slice(since, count).filter((event) => (event.node ?? event.nodes?.[0]) === node.id);
+  const own = history.trace.events
+    .slice(since, count)
+    .filter((event) => (event.e === "action" ? event.nodes?.[0] : nodeOfEvent(event)) === node.id);
   // Only the node's latest vote or refusal matters.
   const latest = new Map<string | undefined, Note>();
   for (const event of own) {
     const note = noteOn(event, moment);
-    if (note) latest.set(event.what, note);
+    if (note) latest.set("what" in event ? event.what : undefined, note);
   }
   const known = count > (step?.events[0] ?? 0) ? step : previous;
   const faults = known?.nodes.find(({ id }) => id === node.id)?.faults ?? [];
@@ -130,7 +143,7 @@ function notesOf(moment: Moment, node: ReplayedNode): Note[] {
 function votersOf({ history, count, step }: Moment, id: string): SceneNode["voters"] {
   const { voters, outgoing } = history.membersOf(id, count);
   const [first] = history.trace.nodes;
-  const isChange = ({ learners, voters: now = [] }: TraceEvent) =>
+  const isChange = ({ learners, voters: now }: TraceEvent<"members">) =>
     learners || (now.length > 0 && now.join() !== history.membersOf(first!, 0).voters.join());
   if (!step || !history.all("members").some(isChange)) return [];
   if (outgoing.length === 0) return [["voters", voters]];
@@ -142,7 +155,7 @@ function votersOf({ history, count, step }: Moment, id: string): SceneNode["vote
 
 function nodeOf(moment: Moment, replayed: ReplayedNode, showsTimers: boolean): SceneNode {
   const { history, details, count, step } = moment;
-  const own = ({ node, what }: TraceEvent) => node === replayed.id && what !== "lost_directory";
+  const own = ({ node, what }: TraceEvent<"process">) => node === replayed.id && what !== "lost_directory";
   const latest = history.last("process", count, own);
   // The simulator ends a node that has stopped itself like one that has crashed.
   const before = latest && latest.what !== "started" ? history.last("process", latest.position, own) : undefined;
@@ -174,6 +187,7 @@ function nodeOf(moment: Moment, replayed: ReplayedNode, showsTimers: boolean): S
     id: node.id,
     status,
     title: status === "follower" && isOutside ? membership : titles[status],
+    hasNoPower: status === "down" && process === "power_lost",
     term: details.terms && node.up ? node.term : undefined,
     deadline: showsTimers && node.up && !isSkewed ? node.deadline : undefined,
     tallies: talliesOf(moment, node),

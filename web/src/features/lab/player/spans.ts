@@ -1,9 +1,10 @@
 // Divides the events of a run among its steps, and chooses the messages that explain each step.
 import type { Step } from "@/api/story";
+import { nodeOfEvent } from "@/api/traceEvents";
 import type { Details } from "@/features/lab/player/details";
 import { labelOf } from "@/features/lab/player/entries";
 import { entriesIn, type History, type Message, type PlacedEvent } from "@/features/lab/player/history";
-import { markOf, NODE_IS_DOWN, type Mark } from "@/features/lab/player/marks";
+import { markOf, type Mark } from "@/features/lab/player/marks";
 
 // Positions in the trace. The events from `since` to `cause` only lead up to the step.
 export interface Span {
@@ -23,7 +24,7 @@ const SHOWN_RETRIES = 2;
 // whose arrival or reply has caused the step.
 function causeOf(history: History, { kind, events: [first = 0] }: Step): number {
   const { events } = history.trace;
-  const { t = 0, node } = events[first] ?? {};
+  const [t, node] = [events[first]?.t ?? 0, nodeOfEvent(events[first])];
   const isTrigger = ({ event, fate }: Message) =>
     event.to === node && fate?.e === "arrived" && fate.position < first && fate.t >= t - REACTION_MS;
   const trigger =
@@ -35,8 +36,9 @@ function causeOf(history: History, { kind, events: [first = 0] }: Step): number 
 
 // Returns when the step's effects are complete. A step about failed elections also shows that they are repeated.
 function endOf(history: History, { kind, until, events: [first = 0] }: Step, next: number, isWon: boolean): number {
-  const { node } = history.trace.events[first] ?? {};
-  const isRetry = (event: PlacedEvent) => event.node === node && event.position > first && event.position < next;
+  const node = nodeOfEvent(history.trace.events[first]);
+  const isRetry = (event: PlacedEvent<"campaign">) =>
+    event.node === node && event.position > first && event.position < next;
   const retries = kind === "campaign" ? history.all("campaign").filter(isRetry) : [];
   // If an election follows, the last failure belongs to that step, because it explains who wins.
   if (isWon) retries.pop();
@@ -64,7 +66,8 @@ export function spansOf(history: History, steps: Step[]): Span[] {
 // Returns the messages that a step shows. It shows each kind of message only once on each link.
 export function messagesOf(history: History, details: Details, step: Step, span: Span): (Message & Mark)[] {
   if (step.kind === "summary") return [];
-  const isRead = history.trace.events[step.events[0] ?? -1]?.do === "get";
+  const first = history.trace.events[step.events[0] ?? -1];
+  const isRead = first?.e === "call" && first.do === "get";
   // The marks of the messages that are shown, by their numbers.
   const shown = new Map<number | undefined, Mark>();
   const isWanted = ({ event, request }: Message, { tone }: Mark): boolean => {
@@ -72,7 +75,7 @@ export function messagesOf(history: History, details: Details, step: Step, span:
       // The reply to a heartbeat matters only if it confirms a read, or if its "no" causes the step.
       const matters = isRead || (tone === "no" && ["step_down", "truncate"].includes(step.kind));
       const asked = shown.get(request.n);
-      return asked !== undefined && event.why !== NODE_IS_DOWN && (asked.tone !== "heartbeat" || matters);
+      return asked !== undefined && !event.down && (asked.tone !== "heartbeat" || matters);
     }
     if (event.kind === "pre_vote") return details.votes && tone === "vote" && step.kind === "campaign";
     return tone === "heartbeat" ? details.heartbeats : tone === "vote" ? details.votes : event.kind !== "join";

@@ -1,7 +1,7 @@
 // Counts what a candidate or a leader needs from a majority: votes, copies of a write, or replies that confirm a read.
 // Apart from the node itself, a peer counts only when its reply has arrived.
 import type { ReplayedNode } from "@/features/lab/diagram/traceReplay";
-import type { LogEntry } from "@/api/lab";
+import type { LogEntry } from "@/api/traceEvents";
 import { isWrite } from "@/features/lab/player/entries";
 import { entriesIn, isSame, type PlacedEvent } from "@/features/lab/player/history";
 import { isAboutVotes, type Moment } from "@/features/lab/player/moment";
@@ -13,7 +13,7 @@ export interface Tally {
 }
 
 // `counts` says whether a reply of the kind `kind` to this request counts. `entry` is the write whose copies count.
-type Subject = [what: string, kind: string, counts: (request: PlacedEvent) => boolean, entry?: LogEntry];
+type Subject = [what: string, kind: string, counts: (request: PlacedEvent<"sent">) => boolean, entry?: LogEntry];
 
 function subjectOf({ history, details, count, since, step }: Moment, node: ReplayedNode): Subject | false {
   const elected = history.last("role", count, (event) => event.node === node.id)?.position ?? 0;

@@ -3,7 +3,7 @@ import { memo, useLayoutEffect, useRef } from "react";
 import { classNames } from "@/components/classNames";
 import { Panel } from "@/components/Panel";
 import { STATUS_COLOR, StateGlyph } from "@/components/StateGlyph";
-import { commandText } from "@/features/lab/sandbox/journal";
+import { entryText } from "@/features/lab/sandbox/journal";
 import { statusOf } from "@/features/lab/player/roles";
 import type { Scene } from "@/features/lab/sandbox/recording";
 
@@ -69,7 +69,7 @@ export const LogTable = memo(function LogTable({ scene: { nodes, leaders } }: { 
                     return (
                       <td key={index} className={classNames("px-px py-0", !node.up && "grayscale")}>
                         {entry ? (
-                          <Entry term={entry[1]} text={commandText(entry[2])} committed={committed} />
+                          <Entry term={entry[1]} text={entryText(entry)} committed={committed} />
                         ) : (
                           <span className="block h-8 min-w-11 rounded bg-raised" />
                         )}

@@ -1,12 +1,11 @@
 // Lists the fields of a message with the names from Figure 2 of the Raft paper.
-import type { LogEntry } from "@/api/lab";
 import { lookOf, type Sent } from "@/features/lab/player/marks";
-import { commandText } from "@/features/lab/sandbox/journal";
+import { entryText } from "@/features/lab/sandbox/journal";
 
 export function fieldsOf(flight: Sent): string[] {
   const { term, last, prev, entries, commit, conflict, why } = flight.event;
   const { family, accepts } = lookOf(flight);
-  const list = (entries as LogEntry[] | undefined)?.map(([, , command]) => commandText(command)) ?? [];
+  const list = entries?.map(entryText) ?? [];
   const fields = {
     term,
     lastLogIndex: last?.[0],

@@ -1,22 +1,17 @@
-// The checker "raft-safety" checks many rules, and starts each report with the name of the broken rule. This table
+// The checker "raft-safety" checks many rules, and names the broken one as the `property` of its finding. This table
 // states those rules in plain words.
-const SAFETY_RULES = new Map([
-  ["election safety", "a term has at most one leader"],
-  ["one vote per term", "a node votes at most once in each term"],
-  ["elected by a quorum", "a leader has the votes of a majority"],
-  ["terms never decrease", "a node’s term never decreases"],
-  ["leader completeness", "a new leader has every committed entry"],
-  ["log matching", "logs that share an entry are equal up to that entry"],
-  ["durable on a quorum", "an entry is committed only after a majority has it on disk"],
-  ["commit never moves back", "a running node’s commitIndex never decreases"],
-  ["state machine safety", "all nodes commit the same entry at the same index"],
-  ["applied only when committed", "a node applies only committed entries"],
-  ["equal states", "nodes that have applied the same entries have the same data"],
+export const SAFETY_RULES = new Map([
+  ["election_safety", "a term has at most one leader"],
+  ["one_vote_per_term", "a node votes at most once in each term"],
+  ["elected_by_quorum", "a leader has the votes of a majority"],
+  ["terms_never_decrease", "a node’s term never decreases"],
+  ["leader_completeness", "a new leader has every committed entry"],
+  ["log_matching", "logs that share an entry are equal up to that entry"],
+  ["durable_on_quorum", "an entry is committed only after a majority has it on disk"],
+  ["commit_never_moves_back", "a running node’s commitIndex never decreases"],
+  ["state_machine_safety", "all nodes commit the same entry at the same index"],
+  ["applied_only_when_committed", "a node applies only committed entries"],
+  ["equal_states", "nodes that have applied the same entries have the same data"],
   ["durability", "a node keeps its vote and its stored entries, even after a crash"],
-  ["acknowledged write", "a write is confirmed only after it is committed"],
+  ["acknowledged_write", "a write is confirmed only after it is committed"],
 ]);
-
-// Returns the guarantee that a checker's report shows to be broken. `rule` is the general rule of the checker.
-export function brokenGuarantee(checker: string, rule: string, report: string): string {
-  return (checker === "raft-safety" && SAFETY_RULES.get(report.split(":")[0]!)) || rule;
-}

@@ -1,14 +1,15 @@
 // Looks up the state of a simulated cluster at any time. All values come from the trace of the lab's engine.
-import type { Trace, TraceEvent } from "@/api/lab";
+import type { Trace } from "@/api/lab";
 import type { Verdict } from "@/api/story";
+import { eventsOfType, type EventType, type TraceEvent } from "@/api/traceEvents";
 import { diagramOf, type DiagramData } from "@/features/lab/diagram/diagramData";
 import type { ReplayedNode } from "@/features/lab/diagram/traceReplay";
 import { RAFT_DETAILS } from "@/features/lab/player/details";
 import { entriesIn, History } from "@/features/lab/player/history";
 import { markOf, type Flight as DrawnFlight, type Sent } from "@/features/lab/player/marks";
 import { sceneOf, type Scene as DrawnScene } from "@/features/lab/player/scene";
-import { brokenGuarantee } from "@/features/lab/sandbox/guarantees";
-import { commandText, journalOf, type JournalLine } from "@/features/lab/sandbox/journal";
+import { SAFETY_RULES } from "@/features/lab/sandbox/guarantees";
+import { entryText, journalOf, type JournalLine } from "@/features/lab/sandbox/journal";
 import { END_MS, LATENCY_MS, REACTION_MS } from "@/features/lab/sandbox/setup";
 
 export type CheckedTrace = Trace & { verdicts: Verdict[] };
@@ -33,22 +34,21 @@ export interface Scene {
 
 // How long a lost message stays visible at the place where it was lost.
 const LOSS_SHOWN_MS = LATENCY_MS / 2;
-const STEP_TYPES = new Set(["action", "sent", "arrived", "lost", "role", "log", "commit", "answer"]);
+const STEP_TYPES = new Set<EventType>(["action", "sent", "arrived", "lost", "role", "log", "commit", "answer"]);
 
 // A violation is dated by the report of its checker. If the checker reports only at the end of the run, the violation
 // is dated by its latest piece of evidence.
 function violationsOf({ events, verdicts }: CheckedTrace): Violation[] {
   return verdicts.flatMap(({ checker, rule, holds, finding = "", events: evidence = [] }) => {
     if (holds) return [];
-    const reports = events.filter((event) => event.e === "finding" && event.checker === checker);
-    const violation = (finding: string, t: number) => ({
+    const reports = eventsOfType(events, "finding").filter((event) => event.checker === checker);
+    if (reports.length === 0) return { checker, rule, finding, t: events[Math.max(...evidence)]?.t ?? Infinity };
+    return reports.map(({ t, text, property }) => ({
       checker,
-      rule: brokenGuarantee(checker, rule, finding),
-      finding,
+      rule: SAFETY_RULES.get(property ?? "") ?? rule,
+      finding: text,
       t,
-    });
-    if (reports.length > 0) return reports.map(({ t, text }) => violation(text!, t));
-    return violation(finding, events[Math.max(...evidence)]?.t ?? Infinity);
+    }));
   });
 }
 
@@ -70,7 +70,11 @@ export class Recording {
     // After the experiment's duration, the engine repairs all faults. Stepping must not jump to those repairs.
     const isStep = ({ e, t }: TraceEvent) => STEP_TYPES.has(e) && t < trace.experiment.duration_ms;
     this.steps = events.filter(isStep).map(({ t }) => t + REACTION_MS);
-    this.dropTimes = new Map(events.filter((event) => event.do === "drop_message").map(({ number, t }) => [number, t]));
+    this.dropTimes = new Map(
+      eventsOfType(events, "action")
+        .filter((event) => event.do === "drop_message")
+        .map(({ number, t }) => [number, t]),
+    );
   }
 
   // Returns the number of events up to time `t`. Two times with the same count have the same scene.
@@ -97,10 +101,10 @@ export class Recording {
       const end = lost ? Math.max(sent, Math.min(until, this.dropTimes.get(event.n) ?? until)) : until;
       if (t < sent || t >= end + (lost ? LOSS_SHOWN_MS : 0)) return [];
       const progress = until > sent ? (Math.min(t, end) - sent) / (until - sent) : 0;
-      const labels = entriesIn(event).map(([, , command]) => commandText(command));
-      const ends = { from: String(event.from), to: event.to };
+      const labels = entriesIn(event).map(entryText);
+      const ends = { from: event.from, to: event.to };
       return {
-        key: event.n!,
+        key: event.n,
         event,
         request,
         ...ends,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { TraceEvent } from "@/api/lab";
 import type { Verdict } from "@/api/story";
+import type { TraceEvent } from "@/api/traceEvents";
 import { compress } from "@/features/lab/address/link";
 import { lookOf } from "@/features/lab/player/marks";
 import { fieldsOf } from "@/features/lab/sandbox/fields";
@@ -19,9 +19,17 @@ import {
 import { clickOn, nextWrite, separatedAt, type Tool } from "@/features/lab/sandbox/tools";
 
 const NODES = ["n1", "n2", "n3"];
-const start = (node: string, t = 0): TraceEvent => ({ t, e: "recovered", node, term: 0, base: [0, 0], entries: [] });
+const start = (node: string, t = 0): TraceEvent => ({
+  t,
+  e: "recovered",
+  node,
+  term: 0,
+  voted_for: "",
+  base: [0, 0],
+  entries: [],
+});
 const elect = (node: string, term: number, t: number): TraceEvent => ({ t, e: "role", node, role: "Leader", term });
-const send = (t: number, n: number, fields: Partial<TraceEvent> = {}): TraceEvent => ({
+const send = (t: number, n: number, fields: Partial<TraceEvent<"sent">> = {}): TraceEvent<"sent"> => ({
   ...{ t, e: "sent", n, from: "n1", to: "n2", kind: "heartbeat" },
   ...fields,
 });
@@ -80,7 +88,7 @@ describe("a recording", () => {
   });
 
   it("lists the running leaders, the newest first", () => {
-    const crash = { t: 30, e: "process", node: "n2", what: "power_lost" };
+    const crash: TraceEvent = { t: 30, e: "process", node: "n2", what: "power_lost" };
     const recording = record([elect("n1", 1, 10), elect("n2", 2, 20), crash]);
     const leaders = (t: number) => recording.sceneAt(t).leaders.map(({ id }) => id);
     expect([5, 25, 35].map(leaders)).toEqual([[], ["n2", "n1"], ["n1"]]);
@@ -93,7 +101,7 @@ describe("a recording", () => {
   });
 
   it("stops a dropped message at the place where the user dropped it", () => {
-    const drop = { t: 15, e: "action", do: "drop_message", number: 1 };
+    const drop: TraceEvent = { t: 15, e: "action", action: 0, do: "drop_message", number: 1 };
     const recording = record([send(10, 1), drop, { t: 30, e: "lost", n: 1, why: "dropped" }]);
     expect(recording.flightsAt(14)).toMatchObject([{ lost: false }]);
     expect(recording.flightsAt(19)).toMatchObject([{ lost: true, progress: 0.25 }]);
@@ -112,7 +120,7 @@ describe("a recording", () => {
     expect(record([send(4000, 1)]).stepFrom(100, 1)).toBe(110));
 
   it("shows a violation only once its evidence has happened", () => {
-    const finding = { t: 50, e: "finding", checker: "raft-safety", text: "two leaders" };
+    const finding: TraceEvent = { t: 50, e: "finding", checker: "raft-safety", text: "two leaders" };
     const recording = record(
       [send(10, 1), finding, send(90, 2)],
       [
@@ -130,9 +138,9 @@ describe("a recording", () => {
   });
 
   it("names each broken safety rule, and falls back to the checker's general rule", () => {
-    const reports = ["election safety: n1 and n2 both lead term 1", "gravity: n1 floats"];
+    const properties = ["election_safety", "gravity"];
     const recording = record(
-      reports.map((text) => ({ t: 50, e: "finding", checker: "raft-safety", text })),
+      properties.map((property) => ({ t: 50, e: "finding", checker: "raft-safety", text: "a report", property })),
       [{ checker: "raft-safety", rule: "all rules hold", holds: false }],
     );
     expect(recording.violationsAt(50).map(({ rule }) => rule)).toEqual([
@@ -142,8 +150,8 @@ describe("a recording", () => {
   });
 
   it("tells only the commits of leaders, and nothing from the future", () => {
-    const commit = (node: string, t: number) => ({ t, e: "commit", node, index: 1 });
-    const stepDown = { t: 40, e: "role", node: "n1", role: "Follower", term: 2, why: "higher term seen" };
+    const commit = (node: string, t: number): TraceEvent => ({ t, e: "commit", node, index: 1 });
+    const stepDown: TraceEvent = { t: 40, e: "role", node: "n1", role: "Follower", term: 2, why: "higher term seen" };
     const recording = record([elect("n1", 1, 10), commit("n1", 20), commit("n2", 30), stepDown]);
     const lines = (t: number) => recording.sceneAt(t).journal.map(({ text }) => text);
     expect(lines(39)).toEqual(["n1 becomes the leader of term 1.", "n1 commits its log up to index 1."]);

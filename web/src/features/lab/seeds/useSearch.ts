@@ -1,6 +1,6 @@
 // The state of a search for a bug: the results of the seeds, and the shrinking and the story of a seed that fails.
 import { useEffect, useRef, useState } from "react";
-import { runDocument } from "@/api/engine";
+import { NoResultError, runDocument } from "@/api/engine";
 import { shrinkSeed, type SeedResult, type ShrinkProgress } from "@/api/engine/seeds";
 import type { Story } from "@/api/story";
 import { findFailingSeed } from "@/features/lab/seeds/search";
@@ -21,9 +21,6 @@ export interface Search extends SearchState {
   start: (first: number) => void;
   stop: () => void;
 }
-
-// The engine says this if the lab's checkers do not see the violation that the simulator has found.
-const NOT_REPLAYED = "violates no guarantee";
 
 // `off` names the protections that are off. It must not change; a new choice needs a new component.
 export function useSearch(off: string[]): Search {
@@ -47,8 +44,8 @@ export function useSearch(off: string[]): Search {
       const experiment = await shrinkSeed(failure.experiment, signal, (shrinking) => update({ shrinking }));
       update({ story: await runDocument({ compare: [], experiment }, { signal }), phase: "done" });
     } catch (error) {
-      const message = messageOf(error);
-      update(message.includes(NOT_REPLAYED) ? { phase: "done" } : { phase: "stopped", error: message });
+      // There is nothing to shrink if the lab's checkers do not see the violation that the simulator has found.
+      update(error instanceof NoResultError ? { phase: "done" } : { phase: "stopped", error: messageOf(error) });
       controller.abort();
     }
   }

@@ -7,18 +7,18 @@ export const presentNodes = (step: Step): StepNode[] => step.nodes.filter(({ rol
 
 export const isRunning = ({ role }: StepNode): boolean => role !== "down" && role !== "paused";
 
-const isCutOff = ({ faults }: StepNode) => faults.includes("cut off");
+const isCutOff = ({ cut, deaf }: StepNode, { nodes }: Step) => Math.min(cut.length, deaf.length) === nodes.length - 1;
 
 // Returns notes such as "leader, cut off". A step about votes also shows for whom each node has voted.
 export function notesOf(node: StepNode, step: Step): string {
   const showsVote = step.kind === "vote" && node.vote && isRunning(node);
   const seeksMajority = node.role === "leader" || node.role === "candidate";
-  const unreachable = node.cut.filter((peer) => !isCutOff(step.nodes.find(({ id }) => id === peer)!));
+  const unreachable = node.cut.filter((peer) => !isCutOff(step.nodes.find(({ id }) => id === peer)!, step));
   return [
     node.role !== "follower" && node.role,
     showsVote && `voted for ${node.vote}`,
     isRunning(node) && MEMBER_NOTES[node.member],
-    seeksMajority && !isCutOff(node) && unreachable.length > 0 && `no link to ${unreachable.join(" ")}`,
+    seeksMajority && !isCutOff(node, step) && unreachable.length > 0 && `no link to ${unreachable.join(" ")}`,
     ...node.faults,
   ]
     .filter(Boolean)

@@ -57,7 +57,7 @@ it("a row that changes no node has no picture", () => {
 
 it("a leader's note names its broken links, except those to nodes that are cut off anyway", () => {
   const leader = nodeOf("n1", [], { role: "leader", cut: ["n2", "n3"] });
-  const step = stepWith(0, "", [leader, nodeOf("n2", []), nodeOf("n3", [], { faults: ["cut off"] })]);
+  const step = stepWith(0, "", [leader, nodeOf("n2", []), nodeOf("n3", [], { cut: ["n1", "n2"], deaf: ["n1", "n2"] })]);
   expect(notesOf(leader, step)).toBe("leader, no link to n2");
 });
 
