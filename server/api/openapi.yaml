@@ -10,8 +10,8 @@ info:
     * Errors have the body `{"error": "…"}`. Every 503 has the header `Retry-After`. Every response has the header
       `Raftly-Node`, which names the node that answered or, after a forwarded write, the leader that applied it. JSON
       ends with a newline.
-    * An unsupported method gets 405 with the header `Allow`, and an unknown path 404. HEAD works like GET, without the
-      body.
+    * An unsupported method gets 405 with the header `Allow`, and an unknown path 404 with `unknown_path`. HEAD works
+      like GET, without the body.
     * The server rejects some requests early and closes the connection: malformed HTTP (400), a head that takes
       more than 30 s or a body that pauses as long (408), a body that is too large (413; 8 MiB for writes of keys,
       64 KiB for other POST requests, 4 KiB for logins and other methods), a request line over 64 KiB (414), a body with
@@ -1892,6 +1892,9 @@ components:
       required: [error]
       properties:
         error: { type: string, minLength: 1 }
+        unknown_path:
+          type: boolean
+          description: Only in a 404 for a path that the server does not know. It says nothing about a key or a lease.
     NodeId:
       type: string
     Count:

@@ -13,6 +13,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "server/client/responses.h"
 #include "server/http/client/connect_error.h"
 #include "server/http/client/http_client.h"
 #include "server/http/client/httplib_versions.h"
@@ -178,7 +179,7 @@ absl::StatusOr<Response> Endpoints::Send(const Request& request, Clock::time_poi
         if (is_retry && attempt.answer.status == 410) return std::move(attempt.answer);
         if (unknown && RejectsOnlyThisAttempt(attempt.answer.status)) return Unknown(why);
         // This 404 says nothing about a key or a lease. For example, a proxy has changed the path.
-        if (attempt.answer.body.starts_with(R"({"error":"no such path")")) return absl::InvalidArgumentError(why);
+        if (IsUnknownPath(attempt.answer)) return absl::InvalidArgumentError(why);
         return std::move(attempt.answer);
       case Verdict::kNotDone:
         break;

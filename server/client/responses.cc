@@ -112,6 +112,12 @@ absl::StatusOr<VersionedValue> ReadValue(const Response& answer) {
   return Checked(document, VersionedValue{document.object().Get<std::string>("value"), ParseETag(answer.etag)});
 }
 
+bool IsUnknownPath(const Response& answer) {
+  if (answer.status != 404) return false;
+  JsonDocument document(answer.body);
+  return document.object().Get<bool>("unknown_path", false);
+}
+
 absl::StatusOr<Page> ReadPage(const std::string& body) {
   JsonDocument document(body);
   const JsonObject object = document.object();

@@ -28,6 +28,8 @@ absl::StatusOr<Page> ReadPage(const std::string& body);            // GET /keys
 absl::StatusOr<TransactionResult> ReadTransactionResult(const std::string& body);
 absl::StatusOr<Lease> ReadLease(const std::string& body);
 absl::StatusOr<Change> ReadChange(const std::string& id, const std::string& data);  // an event of GET /api/watch
+// Whether the server does not know the path of the request.
+bool IsUnknownPath(const Response& answer);
 
 std::string ToJson(const Transaction& transaction);
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/json_fields.h"
+
 namespace raftly {
 namespace {
 
@@ -79,7 +81,10 @@ std::vector<std::string> Router::paths() const {
 
 void Router::Dispatch(const HttpRequest& request, HttpResponder reply) const {
   const Route* route = Find(request.path());
-  if (route == nullptr) return reply(ErrorResponse(404, "no such path"));
+  if (route == nullptr) {
+    return reply(
+        {.status = 404, .body = JsonFields().Text("error", "no such path").Bool("unknown_path", true).Close()});
+  }
   if (const Method* method = Find(*route, request.method)) {
     const absl::Status input = ChangesSomething(request) ? CheckInput(request, method->accepted) : absl::OkStatus();
     return input.ok() ? method->handler(request, std::move(reply)) : reply(BadRequest(input));

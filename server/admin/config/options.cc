@@ -11,7 +11,7 @@
 #include <utility>
 
 #include "absl/status/status.h"
-#include "absl/strings/match.h"
+#include "absl/strings/cord.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "base/flags.h"
@@ -27,11 +27,14 @@ namespace {
 
 constexpr int kMaxMilliseconds = 3600 * 1000;
 constexpr int kMaxMebibytes = 1 << 20;
+constexpr char kFlagPayload[] = "raftly/flag";  // the name of the flag that an error is about
 
 absl::Status FlagError(std::string_view flag, std::string_view value, std::string_view why) {
-  return absl::InvalidArgumentError(absl::StrCat("flag -", absl::string_view(flag.data(), flag.size()), ": \"",
-                                                 absl::string_view(value.data(), value.size()),
-                                                 "\": ", absl::string_view(why.data(), why.size())));
+  absl::Status error = absl::InvalidArgumentError(absl::StrCat("flag -", absl::string_view(flag.data(), flag.size()),
+                                                               ": \"", absl::string_view(value.data(), value.size()),
+                                                               "\": ", absl::string_view(why.data(), why.size())));
+  error.SetPayload(kFlagPayload, absl::Cord(std::string(flag)));
+  return error;
 }
 
 absl::Status CheckId(std::string_view flag, std::string_view value, const NodeId& id) {
@@ -349,9 +352,8 @@ absl::Status ValidateOptions(Options& options) {
 
 // If `error` is about a flag from the environment or from a file, adds where that flag was set.
 absl::Status LocateFlagError(const absl::Status& error, const std::vector<FlagValue>& flags) {
-  const auto flag = std::find_if(flags.rbegin(), flags.rend(), [&](const FlagValue& one) {
-    return absl::StartsWith(error.message(), absl::StrCat("flag -", one.name, ":"));
-  });
+  const auto flag = std::find_if(flags.rbegin(), flags.rend(),
+                                 [&](const FlagValue& one) { return error.GetPayload(kFlagPayload) == one.name; });
   return flag == flags.rend() ? error : WithOrigin(flag->origin, error);
 }
 

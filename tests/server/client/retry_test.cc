@@ -120,7 +120,7 @@ TEST(Retry, ManualRetryThatReachesNoNodeLeavesTheOutcomeUnknown) {
 }
 
 TEST(Retry, UnknownPathIsNotAMissingKey) {
-  const ScriptedServer server({RawResponse(404, R"({"error":"no such path"})")});
+  const ScriptedServer server({RawResponse(404, R"({"unknown_path":true,"error":"no such path"})")});
   EXPECT_EQ(ClientOf({server.address()})->Get("k").status().code(), absl::StatusCode::kInvalidArgument);
 }
 

@@ -192,6 +192,12 @@ class _Response(NamedTuple):
         except (ValueError, KeyError, TypeError):
             return f"the server answered {self.status}"
 
+    def is_unknown_path(self) -> bool:
+        try:
+            return self.status == 404 and json.loads(self.body)["unknown_path"] is True
+        except (ValueError, KeyError, TypeError):
+            return False
+
     def version(self) -> int:
         etag = (self.headers.get("ETag") or "").removeprefix("W/").strip('"')  # proxies that compress add W/
         return int(etag) if etag.isdigit() else 0
@@ -738,7 +744,7 @@ class Client:
                     if unknown and answer.status in _REJECTS_ONLY_THIS_ATTEMPT:
                         break
                     # This 404 says nothing about a key or a lease. For example, a proxy has changed the path.
-                    if answer.body.startswith(b'{"error":"no such path"'):
+                    if answer.is_unknown_path():
                         raise Error(why, 400)
                     return answer
             if maybe_executed and key:

@@ -96,8 +96,8 @@ class Holder(unittest.TestCase):
             self.assertFalse(lease.may_be_lost)
 
     def test_unknown_path_is_not_a_missing_lease(self):
-        self.hold(raw_response(404, '{"error":"no such path"}'))
-        self.assertRaisesRegex(raftly.Error, "no such path", self.client.get_lease, 7)
+        self.hold(raw_response(404, '{"error":"a lost path","unknown_path":true}'))
+        self.assertRaisesRegex(raftly.Error, "a lost path", self.client.get_lease, 7)
 
     def test_failed_manual_retry_of_a_revocation_leaves_the_outcome_unknown(self):
         self.hold(raw_response(507))
