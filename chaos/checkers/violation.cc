@@ -129,6 +129,8 @@ constexpr KindOfViolation kKindsOfViolation[] = {
      "stored state: {node} restarts with data, but Open returns no stored position"},
     {Violation::kSyncedStateLost, properties::kStoredState,
      "stored state: {node} restarts with the state at index {index}, although index {other_index} had been synced"},
+    {Violation::kSnapshotsFillDisk, properties::kSnapshot,
+     "snapshot: copies of the state have left no space for the state machine of {node}"},
     {Violation::kStoredStateUnreadable, properties::kStoredState,
      "stored state: {node} cannot open the files that it has left: {detail}"},
     {Violation::kReadDiffersAfterLoad, properties::kReadsAfterLoad,

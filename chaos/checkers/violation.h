@@ -118,6 +118,7 @@ struct Violation {
     kStoredStateDiffers,
     kStoredPositionMissing,
     kSyncedStateLost,
+    kSnapshotsFillDisk,
     kStoredStateUnreadable,
     kReadDiffersAfterLoad,
     kInvariantBrokenAtStart,

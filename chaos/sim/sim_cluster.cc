@@ -10,8 +10,8 @@
 #include "chaos/sim/sim_node.h"
 #include "chaos/sim/stray_node.h"
 #include "raft/machine/envelope.h"
-#include "raft/repair/directory_report.h"
 #include "raft/machine/user_code_error.h"
+#include "raft/repair/directory_report.h"
 #include "raft/state/errors.h"
 #include "raft/storage/wal/log_end.h"
 #include "raftly/advanced/check.h"
@@ -336,8 +336,7 @@ void SimCluster::LimitSpaceForCopies(int node, std::optional<uint64_t> bytes) {
   machine.disk.SetFreeSpace(free_bytes);
   machine.state_disk.SetFreeSpace([this, node, free_bytes] {
     const uint64_t left = free_bytes();
-    if (left == 0)
-      ReportViolation(absl::StrCat("full disk: snapshots have left no space for the state machine of ", id(node)));
+    if (left == 0) ReportViolation({.kind = Violation::kSnapshotsFillDisk, .node = id(node)});
     return left;
   });
 }
