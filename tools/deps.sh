@@ -56,6 +56,7 @@ for group in "$@"; do
       need libyaml-cpp-dev yaml-cpp-devel yaml-cpp yaml-cpp
       need libsqlite3-dev sqlite-devel sqlite -
       need procps procps-ng procps-ng -
+      need iproute2 iproute iproute2 -
       need python3 python3 python -
       ;;
     package) tools+=(dpkg-shlibdeps file) packages+=(dpkg-dev file) ;;

@@ -868,6 +868,7 @@ void RaftNode::Impl::Read(Time deadline, ReadCompletion::Callback done, Batching
 void RaftNode::Impl::WithState(ReadCompletion::Callback task) {
   std::optional<ReadCompletion> read = AdmitRead(std::move(task));
   if (!read) return;
+  if (second_cluster_) return (*read)(SecondClusterError());
   environment_.apply.Post([applier = applier_, run = *std::move(read)]() mutable {
     run(applier->failed() ? StoppingError() : absl::OkStatus());
   });

@@ -183,6 +183,13 @@ class Server::Impl {
   }
 
   void Join() {
+    // The other cluster would add a node that can never accept its log.
+    if (const NodeStatus now = status();
+        now.may_vote && now.members->nodes.size() == 1 && now.members->nodes.contains(options_.id)) {
+      return log_.Warn(
+          "-join is ignored: the data directory holds a cluster of only this node; to join another, empty it",
+          {{"data_dir", options_.data_dir}});
+    }
     joiner_ = std::make_unique<ClusterJoiner>(
         options_, status().incarnation, join_token_,
         ClusterJoiner::Dependencies{

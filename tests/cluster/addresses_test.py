@@ -11,7 +11,7 @@ import unittest
 
 from support import eventually, main, program, run
 
-INSIDE = "RAFTLY_TEST_HAS_OWN_NETWORK"
+INSIDE = "TEST_HAS_OWN_NETWORK"
 UNSHARE = ["unshare", "--net"] + (["--map-root-user"] if os.geteuid() else [])
 BRIDGE = "ip link set lo up; ip link add br0 type bridge; ip addr add 10.0.0.254/24 dev br0; ip link set br0 up"
 PEERS = {i: "-peers=" + ",".join(f"node{j}=10.0.0.{j}:7001" for j in (1, 2, 3) if j != i) for i in (1, 2, 3)}
@@ -117,6 +117,16 @@ class Addresses(unittest.TestCase):
         self.assertTrue(eventually(lambda: writes(2)), self.log(2))
         self.assertEqual(addresses(1), right_addresses(1, 2))
 
+    def test_node_with_its_own_cluster_does_not_join_another(self):
+        self.start(1, host="10.0.0.1")
+        own = self.start(2, host="10.0.0.2")
+        self.assertTrue(eventually(lambda: writes(1) and writes(2)))
+        own.kill()
+        own.wait()
+        self.start(2, "-join=http://10.0.0.1:8001", host="10.0.0.2")
+        self.assertTrue(eventually(lambda: "-join is ignored" in self.log(2) and writes(2)), self.log(2))
+        self.assertEqual(list(addresses(1)), ["node1"])
+
     def test_health_notices_another_node_at_the_address_of_the_leader(self):
         self.start_cluster()
         self.spawn([program("raftly-server"), "-id=stranger", f"-data-dir={self.directory}/stranger"],
@@ -143,5 +153,5 @@ def can_create_network():
 if __name__ == "__main__":
     if INSIDE not in os.environ and can_create_network():
         os.execvpe("unshare", [*UNSHARE, "sh", "-ec", BRIDGE + '; exec "$@"', "sh", sys.executable, *sys.argv],
-                   {**os.environ, INSIDE: "1"})
+                   {**os.environ, "PYTHONPATH": os.pathsep.join(sys.path), INSIDE: "1"})
     main()

@@ -293,6 +293,7 @@ TEST_F(Membership, FounderThatLostItsDirectoryRefusesClientsUntilItJoins) {
   ASSERT_TRUE(Eventually([&] { return Log("a").find("refuses clients") != std::string::npos; }));
   EXPECT_TRUE(Fails(node("a").Read([] {}, 1s), Code::kFailedPrecondition, "older data directory"));
   EXPECT_TRUE(Fails(node("a").Propose("y", {.timeout = 1s}), Code::kFailedPrecondition, "older data directory"));
+  EXPECT_TRUE(Fails(node("a").ReadPossiblyStale([] {}), Code::kFailedPrecondition, "older data directory"));
   EXPECT_FALSE(node("a").status().ready);
 
   Join("a", "b");
