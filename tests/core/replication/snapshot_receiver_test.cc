@@ -19,8 +19,9 @@ TEST(SnapshotReceiver, ReportsStoredBytesOnlyForTheSameSnapshot) {
   SnapshotReceiver receiver;
   receiver.Add(CallId{1}, {.last_included = snapshot, .data = Bytes("abc")});
   receiver.Stored({.call = CallId{1}, .last_included = snapshot, .offset = 3});
-  EXPECT_EQ(receiver.StoredBytes(snapshot), 3u);
-  EXPECT_EQ(receiver.StoredBytes({Term{1}, Index{10}}), 0u);
+  EXPECT_EQ(receiver.StoredBytes({snapshot}), 3u);
+  EXPECT_EQ(receiver.StoredBytes({snapshot, /*stream=*/1}), 0u);
+  EXPECT_EQ(receiver.StoredBytes({LogPosition{Term{1}, Index{10}}}), 0u);
 }
 
 }  // namespace

@@ -1,1 +1,0 @@
-import{r as t,a5 as n,a4 as c}from"./lab-be0074c8.js";function u(){const[e,s]=t.useState([]),[o,r]=t.useState();return t.useEffect(()=>void n().then(s,a=>r(c(a))),[]),{protections:e,failure:o}}export{u};
