@@ -56,7 +56,8 @@ class PublishedStatus {
     status.last_applied = std::min(applied, status.commit_index);
     status.log_bytes = log_bytes;
     status.catching_up = !catch_up_target_ || applied < *catch_up_target_;
-    status.ready = !status.leader.empty() && !status.catching_up && !status.state_corrupt && !status.apply_lags && !status.second_cluster;
+    status.ready = !status.leader.empty() && !status.catching_up && !status.state_corrupt && !status.apply_lags &&
+                   !status.second_cluster;
     return status;
   }
   WalStats wal_stats() const {

@@ -2,6 +2,7 @@
 import type { BrowserContextOptions, Page } from "playwright-core";
 import { expect, it } from "vitest";
 import type { Trace } from "../src/api/lab";
+import { eventsOfType } from "../src/api/traceEvents";
 import { raftlyLab } from "./engine/programs";
 import { violations } from "./support/axe";
 import { eventually } from "./support/eventually";
@@ -45,7 +46,10 @@ it("shows the timers, nextIndex and matchIndex that the native program reports",
   ];
   const experiment = { format: 1, nodes: 3, seed: 8, duration_ms: 400, latency_ms: 10, trace_cores: true, actions };
   const { events } = JSON.parse(raftlyLab(["run"], JSON.stringify(experiment)).output) as Trace;
-  const coreOf = (id: string) => events.filter(({ e, node, t }) => e === "core" && node === id && t <= 360).pop()!;
+  const coreOf = (id: string) =>
+    eventsOfType(events, "core")
+      .filter(({ node, t }) => node === id && t <= 360)
+      .pop()!;
   const ofFollowers = (valueOf: (id: string) => unknown) => ["–", String(valueOf("n2")), String(valueOf("n3"))];
   await openAt(360, { actions });
 

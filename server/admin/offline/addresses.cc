@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "server/kv/store/kv_store.h"
 #include "raft/storage/member_addresses.h"
+#include "server/kv/store/kv_store.h"
 
 namespace raftly {
 

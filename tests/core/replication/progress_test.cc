@@ -114,7 +114,7 @@ TEST_F(ProgressTest, BeginsNoSnapshotAfterAFailedCallUntilThePeerReplies) {
 
 TEST_F(ProgressTest, ContinuesAfterAnInstalledSnapshot) {
   log.CompactTo(Index{8});
-  peer.BeginSnapshot(now, log.base(), 100);
+  peer.BeginSnapshot(now, {log.base()}, 100);
   EXPECT_EQ(peer.state(), State::kSnapshot);
   EXPECT_TRUE(peer.ChunkAnswered(now, {.kind = PendingCall::Kind::kChunk, .prev = log.base()}, {.installed = true}));
   EXPECT_EQ(peer.next(), Index{9});
