@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "raft/repair/new_cluster.h"
+#include "raft/repair/offline.h"
 
 namespace raftly {
 namespace {
