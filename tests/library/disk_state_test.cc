@@ -115,7 +115,8 @@ TEST_F(DiskState, BackupStoresNoCopyInTheDataDirectory) {
 TEST_F(DiskState, BackupFailsBeforeItFillsADisk) {
   const SmallDisk disk("15m");
   if (!disk.ok()) GTEST_SKIP() << "this process may not mount a file system";
-  options("a").directory = disk.path() + "/a";
+  std::filesystem::create_directory(disk.path() + "/a");
+  std::filesystem::create_directory_symlink(disk.path() + "/a", Path("a"));
   StartCluster({"a"});
   Write("x");
   EXPECT_TRUE(Fails(node("a").Backup(Path("backup"), kTimeout), Code::kResourceExhausted, "free bytes"));
