@@ -125,7 +125,9 @@ describe("a complete run", () => {
     const { outcome, text, facts } = await verdict("minority-partition");
     expect([outcome, text]).toEqual(["passed", expect.stringContaining("never won an election")]);
     expect([facts["Leader"], facts["Term"]]).toEqual([leader, expect.stringContaining("unchanged")]);
-    expect(Object.entries(facts).find(([label]) => label.endsWith("missed"))?.[1]).toMatch(/^\d+ entries$/);
+    expect(Object.entries(facts).find(([label]) => label.endsWith("missed"))?.[1]).toMatch(
+      /^3 writes, \d+ other entries$/,
+    );
   });
 
   it("packet loss", async () => {
