@@ -1,4 +1,4 @@
-// What a checker of the simulator has found: a kind of violation, and the facts that belong to it.
+// Describes a violation that a checker of the simulator has found, as a kind with fields.
 //
 //   report({.kind = Violation::kTwoLeaders, .node = "n2", .other = "n1", .term = term});
 //

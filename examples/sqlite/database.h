@@ -21,7 +21,7 @@ inline constexpr char kWalFile[] = "db-wal";
 using Row = std::vector<std::string>;
 using Rows = std::vector<Row>;
 
-// Who has written the SQL, and thus what it may do.
+// The permissions of a statement, which depend on its author.
 enum class Access {
   kEverything,  // the state machine itself
   kWrite,       // a client's command

@@ -62,7 +62,7 @@ struct StoppedNode {
   Names names;
 };
 
-// What an operation is about to do.
+// Describes the change that an operation is about to make.
 struct Plan {
   std::map<NodeId, Member> members;  // the future members, with their addresses
   LogPosition last = {};             // ContinueAlone only: the last entry that the state contains

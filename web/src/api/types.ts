@@ -61,7 +61,7 @@ export interface LogEntry {
   index: number;
   term: number;
   type: "normal" | "config";
-  // What the entry is for: "write", "lease", "clock", "noop" or "config". A newer server may have other kinds.
+  // The purpose of the entry: "write", "lease", "clock", "noop" or "config". A newer server may have other kinds.
   kind: string;
   committed: boolean;
   applied: boolean;

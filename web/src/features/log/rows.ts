@@ -26,7 +26,7 @@ export interface Row {
 
 export const ROWS = 10;
 
-// What all nodes have at one index. `entry` is the one with the highest term.
+// The entries of all nodes at one index. `entry` is the one with the highest term.
 interface Position {
   entry: LogEntry;
   conflict: boolean;
