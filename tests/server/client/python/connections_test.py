@@ -1,11 +1,12 @@
 """Tests that the Python client returns only the response to its own request: after a fork, after a request that was
-abandoned, and between threads."""
+abandoned, and between threads. Also tests which authorities a new connection trusts."""
 
 import concurrent.futures
 import contextlib
 import http.server
 import json
 import os
+import pathlib
 import signal
 import ssl
 import sys
@@ -40,14 +41,18 @@ class EchoHandler(http.server.BaseHTTPRequestHandler):
         self.wfile.write(response.replace(b"Connection: close\r\n", b""))
 
 
+def key_and_certificate(name):
+    command = f"openssl req -x509 -newkey ed25519 -nodes -keyout - -subj /CN={name}"
+    return run(*command.split(), "-addext", "subjectAltName=IP:127.0.0.1").encode()
+
+
 @contextlib.contextmanager
-def echo_client(tls=False, before=lambda key: None, after=lambda handler: None):
-    """Yields a client of a server that calls `before` and `after` around each response."""
+def echo_server(tls, before=lambda key: None, after=lambda handler: None):
+    """Yields the address and the certificate file of a server that calls `before` and `after` around each response."""
     with http.server.ThreadingHTTPServer(("127.0.0.1", 0), EchoHandler) as server, tempfile.NamedTemporaryFile() as pem:
         server.before, server.after = before, after
         if tls:
-            command = "openssl req -x509 -newkey ed25519 -nodes -keyout - -subj /CN=test"
-            pem.write(run(*command.split(), "-addext", "subjectAltName=IP:127.0.0.1").encode())
+            pem.write(key_and_certificate("test"))
             pem.flush()
             context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
             context.load_cert_chain(pem.name)
@@ -55,10 +60,15 @@ def echo_client(tls=False, before=lambda key: None, after=lambda handler: None):
         threading.Thread(target=server.serve_forever, args=(0.01,)).start()
         address = f"{'https' if tls else 'http'}://127.0.0.1:{server.server_port}"
         try:
-            with raftly.Client([address], ca=pem.name if tls else None, deadline=TIMEOUT) as client:
-                yield client
+            yield address, pem.name if tls else None
         finally:
             server.shutdown()
+
+
+@contextlib.contextmanager
+def echo_client(tls=False, **hooks):
+    with echo_server(tls, **hooks) as (address, ca), raftly.Client([address], ca=ca, deadline=TIMEOUT) as client:
+        yield client
 
 
 def holds_in_child(condition):
@@ -176,6 +186,28 @@ class ReusedConnection(unittest.TestCase):
         keys = [str(number) for number in range(400)]
         with echo_client() as client, concurrent.futures.ThreadPoolExecutor(4) as threads:
             self.assertEqual([found.value for found in threads.map(client.get, keys)], keys)
+
+
+class Authorities(unittest.TestCase):
+    def test_changed_authority_file_is_read_again_unless_it_is_invalid(self):
+        def disconnect(handler):
+            handler.close_connection = True
+
+        address, certificate = self.enterContext(echo_server(tls=True, after=disconnect))
+        ca = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()), "ca.crt")
+        other = key_and_certificate("other")
+        ca.write_bytes(other)
+        client = self.enterContext(raftly.Client([address], ca=str(ca), deadline=TIMEOUT))
+        self.assertRaisesRegex(raftly.Error, "certificate", client.get, "k")
+
+        ca.write_bytes(other + pathlib.Path(certificate).read_bytes())
+        self.assertEqual(client.get("added").value, "added")
+        ca.write_bytes(b"nonsense")
+        self.assertEqual(client.get("invalid").value, "invalid")
+        ca.unlink()
+        self.assertEqual(client.get("missing").value, "missing")
+        ca.write_bytes(other)
+        self.assertRaisesRegex(raftly.Error, "certificate", client.get, "removed")
 
 
 if __name__ == "__main__":
