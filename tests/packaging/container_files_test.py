@@ -1,13 +1,14 @@
-"""Checks the files for Docker, Compose and Grafana as text. containers.sh runs them, which takes much longer."""
+"""Checks the files for containers and Grafana without a container. containers.sh runs them, which takes much longer."""
 
 import json
 import os
 import re
+import subprocess
 import tempfile
 import unittest
 from pathlib import Path
 
-from support import main, run
+from support import eventually, main, run
 
 ROOT = Path(__file__).resolve().parents[2]
 
@@ -90,6 +91,26 @@ class ComposeTest(unittest.TestCase):
         # -allowed-hosts also allows requests from the pages of these hosts, on any port.
         text = "".join(file.read_text() for file in ROOT.glob("docker/*.yml"))
         self.assertEqual(set(re.findall(r"\$\{RAFTLY_ALLOWED_HOSTS:-(.*)\}", text)), {"none.invalid"})
+
+
+class PodTest(unittest.TestCase):
+    def test_pod_with_data_sets_the_marker_again(self):
+        root = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        # No other pod responds, and the ConfigMap is empty. Kubernetes fails until it has seen one attempt to change it.
+        curl = """case $* in
+            *PATCH*configmaps/raftly-cluster) mkdir failed && exit 22; echo "$*" >marker ;;
+            *configmaps*) test -e failed && echo {} ;;
+            *) exit 7 ;;
+        esac"""
+        for name, text in {"curl": curl, "raftly-server": "exec cat", "identity": "", "token": ""}.items():
+            (root / name).write_text(f"#!/bin/sh\n{text}\n")
+            (root / name).chmod(0o755)
+        environment = {"PATH": f"{root}:{os.environ['PATH']}", "ID": "raftly-2", "DATA": root, "ACCOUNT": root,
+                       **dict.fromkeys(["NAMESPACE", "KUBERNETES", "JOIN", "GRPC", "HTTP"], "unused")}
+        (root / "marker").touch()
+        with subprocess.Popen([ROOT / "docker/kubernetes/pod.sh", "start"], cwd=root, env=environment,
+                              stdin=subprocess.PIPE):
+            self.assertTrue(eventually(lambda: '"begun":"by raftly-2' in (root / "marker").read_text()))
 
 
 class SimulatorJobTest(unittest.TestCase):
