@@ -7,8 +7,10 @@
 # nodes and for clients. Existing files are kept. Files get their names only when they are complete, so an
 # interrupted run can be repeated.
 set -eo pipefail
+fail() { echo "$*" >&2; exit 1; }
 directory=$1 server=$2
 [[ $server == /* ]] || server=$PWD/$server
+[[ -f $server && -x $server ]] || fail 'Usage: certificates.sh DIRECTORY SERVER-BINARY NODE...'
 shift 2
 umask 077
 mkdir -p "$directory"
@@ -16,6 +18,8 @@ cd "$directory"
 
 key() { openssl ecparam -name prime256v1 -genkey -noout -out "$1"; }
 if [[ ! -e ca.crt ]]; then
+  ! compgen -G '*.crt' >/dev/null ||
+    fail "$directory/ca.crt is missing, but there are certificates. Put it back, or use an empty directory."
   key ca.key
   # From version 3.13 on, Python accepts only an authority that states its key usage.
   openssl req -x509 -new -key ca.key -sha256 -days 3650 -subj '/CN=raftly authority' -out incomplete \
@@ -24,6 +28,7 @@ if [[ ! -e ca.crt ]]; then
 fi
 for node in "$@"; do
   [[ ! -e $node.crt ]] || continue
+  [[ -r ca.key ]] || fail "$directory/ca.key is missing or unreadable. It is needed to sign the certificate of $node."
   key "$node.key"
   openssl req -new -key "$node.key" -subj "/CN=$node" -out "$node.csr"
   openssl x509 -req -in "$node.csr" -CA ca.crt -CAkey ca.key -CAcreateserial -sha256 -days 825 -out incomplete 2>/dev/null \

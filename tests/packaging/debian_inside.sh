@@ -119,6 +119,9 @@ upgrade_keeps_data_and_configuration() {
 }
 
 node_with_a_lost_disk_refuses_to_start() {
+  # Repeating the first start on a running node must not permit a later one.
+  echo ONCE=-initial-cluster-state=new >/run/raftly-node3.once
+  systemctl start raftly@node3
   systemctl stop raftly@node3
   rm -r /var/lib/raftly/node3
   # Do not wait for the start: whether systemctl reports an error depends on how soon the server exits.

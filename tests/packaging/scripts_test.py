@@ -118,6 +118,44 @@ class ReleaseCheckTest(unittest.TestCase):
         self.assertEqual(self.check()[0], ["lint", "mutants"])
 
 
+class CertificatesTest(unittest.TestCase):
+    def setUp(self):
+        self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+
+    def create(self, *arguments):
+        return subprocess.run([ROOT / "tools/certificates.sh", self.folder, *arguments], text=True, capture_output=True)
+
+    def files(self):
+        return {file.name: file.read_bytes() for file in self.folder.iterdir()}
+
+    def test_incomplete_authority_is_not_replaced(self):
+        server = shutil.which("true")
+        self.assertEqual(self.create(server, "node1").returncode, 0)
+        for name in ("ca.crt", "ca.key"):
+            moved = (self.folder / name).rename(self.folder / "moved")
+            before = self.files()
+            self.assertIn(f"{name} is missing", self.create(server, "node2").stderr)
+            self.assertEqual(self.files(), before)
+            moved.rename(self.folder / name)
+
+    def test_nothing_is_created_without_the_server(self):
+        self.assertIn("Usage", self.create("node1", "node2", "node3").stderr)
+        self.assertEqual(self.files(), {})
+
+
+class UnitTest(unittest.TestCase):
+    """Runs a command of the unit without systemd. debian_inside.sh tests the whole unit."""
+
+    def test_stop_withdraws_an_unused_permission_to_found_a_cluster(self):
+        [command] = re.findall(r"^ExecStopPost=\+(.*)", (ROOT / "packaging/raftly@.service").read_text(), re.M)
+        once = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()), "once")
+        for flags, remains in ((None, False), ("-join=node1:8001", True), ("-initial-cluster-state=new", False)):
+            if flags:
+                once.write_text(f"ONCE={flags}\n")
+            subprocess.run(command.replace("/run/raftly-%i.once", str(once)), shell=True, check=True)
+            self.assertEqual(once.exists(), remains)
+
+
 class MacosTest(unittest.TestCase):
     def test_scripts_need_neither_bash_4_nor_gnu_tools(self):
         for script in FIRST_SCRIPTS:
