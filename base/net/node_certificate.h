@@ -8,8 +8,14 @@
 
 namespace raftly {
 
-// Like ReadTlsFiles, but also returns InvalidArgument unless the certificate names `node`, and may be used both to
-// accept and to open connections. Peers reject any other certificate.
+// Like ReadTlsFiles, but also checks the certificate as peers with the same authorities will. Returns InvalidArgument
+// unless it names `node`, is trusted, and may be used both to accept and to open connections. Returns Unavailable if it
+// is not valid at this time, because another service may be about to renew it, or to set the clock.
 absl::StatusOr<TlsMaterial> ReadTlsFilesOfNode(const TlsFiles& files, const std::string& node);
+
+// The same for the certificate with which a node serves HTTPS. It must be valid for `host`, and be signed by one of the
+// PEM `authorities` or by one that the machine trusts. An empty argument skips its check.
+absl::StatusOr<TlsMaterial> ReadHttpsFilesOfNode(const TlsFiles& files, const std::string& host,
+                                                 const std::string& authorities);
 
 }  // namespace raftly

@@ -14,6 +14,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "base/clock.h"
 #include "base/net/node_certificate.h"
 
 namespace raftly {
@@ -172,6 +173,47 @@ absl::Status UseCaCertificates(SSL_CTX* context, const TlsMaterial& material, co
   return absl::OkStatus();
 }
 
+// Returns X509_V_OK, or the error that a handshake would find in `chain`.
+int VerifyChain(const std::vector<Certificate>& chain, const std::string& authorities, bool with_those_of_machine) {
+  const std::unique_ptr<X509_STORE, Deleter<X509_STORE_free>> store(X509_STORE_new());
+  for (const Certificate& one : ParseCertificates(authorities)) X509_STORE_add_cert(store.get(), one.get());
+  if (with_those_of_machine) X509_STORE_set_default_paths(store.get());
+  const auto free_list = [](STACK_OF(X509) * list) { sk_X509_free(list); };
+  const std::unique_ptr<STACK_OF(X509), decltype(free_list)> sent(sk_X509_new_null(), free_list);
+  for (const Certificate& one : chain) sk_X509_push(sent.get(), one.get());
+  const std::unique_ptr<X509_STORE_CTX, Deleter<X509_STORE_CTX_free>> context(X509_STORE_CTX_new());
+  if (X509_STORE_CTX_init(context.get(), store.get(), chain.front().get(), sent.get()) != 1)
+    return X509_V_ERR_UNSPECIFIED;
+  const bool verified = X509_verify_cert(context.get()) == 1;
+  ERR_clear_error();
+  return verified ? X509_V_OK : X509_STORE_CTX_get_error(context.get());
+}
+
+// Like VerifyChain, for a certificate whose authority is unknown.
+int VerifyDates(const X509* certificate) {
+  const int64_t now_ms = WallClockMs();
+  if (now_ms < UnixMs(X509_get0_notBefore(certificate))) return X509_V_ERR_CERT_NOT_YET_VALID;
+  return now_ms < UnixMs(X509_get0_notAfter(certificate)) ? X509_V_OK : X509_V_ERR_CERT_HAS_EXPIRED;
+}
+
+absl::Status VerificationError(const TlsFile& file, int error) {
+  const char* reason = X509_verify_cert_error_string(error);
+  if (error != X509_V_ERR_CERT_HAS_EXPIRED && error != X509_V_ERR_CERT_NOT_YET_VALID) {
+    return FlagError(file, absl::StrCat("this node does not trust its own certificate (", reason,
+                                        "); add its authority to the file of authorities on all nodes"));
+  }
+  const absl::Status status = FlagError(file, absl::StrCat("the certificate or its authority is not valid now (",
+                                                           reason, "); renew it, or correct the clock"));
+  return absl::UnavailableError(status.message());
+}
+
+bool IsValidForHost(X509* certificate, const std::string& host) {
+  constexpr int kNoIpAddress = -2;
+  const int as_address = X509_check_ip_asc(certificate, host.c_str(), 0);
+  if (as_address != kNoIpAddress) return as_address == 1;
+  return X509_check_host(certificate, host.data(), host.size(), X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS, nullptr) == 1;
+}
+
 }  // namespace
 
 std::vector<CertificateInfo> FindChain(const std::string& certificates, const std::string& authorities) {
@@ -244,6 +286,29 @@ absl::StatusOr<TlsMaterial> ReadTlsFilesOfNode(const TlsFiles& files, const std:
     if (X509_check_purpose(chain.front().get(), purpose, /*ca=*/0) != 1)
       return FlagError(files.certificate, "the certificate must permit both serverAuth and clientAuth");
   }
+  const int error = VerifyChain(chain, material->ca_certificates, /*with_those_of_machine=*/false);
+  if (error != X509_V_OK) return VerificationError(files.certificate, error);
+  return material;
+}
+
+absl::StatusOr<TlsMaterial> ReadHttpsFilesOfNode(const TlsFiles& files, const std::string& host,
+                                                 const std::string& authorities) {
+  absl::StatusOr<TlsMaterial> material = ReadTlsFiles(files);
+  if (!material.ok() || !files.configured()) return material;
+  const std::vector<Certificate> chain = ParseCertificates(material->certificate);
+  if (!host.empty() && !IsValidForHost(chain.front().get(), host)) {
+    return FlagError(files.certificate,
+                     absl::StrCat("the certificate must be valid for ", host, ", this node's host in -http-peers"));
+  }
+  if (X509_check_purpose(chain.front().get(), X509_PURPOSE_SSL_SERVER, /*ca=*/0) != 1)
+    return FlagError(files.certificate, "the certificate must permit serverAuth");
+  int error = VerifyDates(chain.front().get());
+  if (error == X509_V_OK && !authorities.empty()) {
+    // Loading the machine's authorities is slow, so try without them first.
+    error = VerifyChain(chain, authorities, /*with_those_of_machine=*/false);
+    if (error != X509_V_OK) error = VerifyChain(chain, authorities, /*with_those_of_machine=*/true);
+  }
+  if (error != X509_V_OK) return VerificationError(files.certificate, error);
   return material;
 }
 

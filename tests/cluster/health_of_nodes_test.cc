@@ -200,7 +200,7 @@ TEST(NodeHealth, CertificateIsReportedUntilItIsRenewed) {
               HasSubstr("`-tls-cert` of node1 expires in 5 days"));
 
   issue(-360 * kDay, -kDay);
-  EXPECT_TRUE(Eventually([&] { return HealthOf(cluster, 1)["state"] == "critical"; }));
+  AwaitProblems(cluster, 1, {"cannot_restart node1", "certificate_expires node1"});
   issue(-kDay, 360 * kDay);
   AwaitProblems(cluster, 1, {});
 }

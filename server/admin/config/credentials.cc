@@ -23,6 +23,11 @@ std::vector<std::string> PathsOf(const TlsFiles& files) {
   return paths;
 }
 
+absl::StatusOr<TlsMaterial> ReadHttpsFiles(const Options& options, const TlsMaterial& for_peers) {
+  const std::string host = options.has_own_http_address ? options.http_peers.at(options.id).host : "";
+  return ReadHttpsFilesOfNode(options.http_tls, host, for_peers.ca_certificates);
+}
+
 CertificateReport ReportOf(const TlsFile& file, const CertificateInfo& certificate, bool is_authority) {
   return {.flag = file.flag,
           .lifetime_ms = certificate.until_ms - certificate.from_ms,
@@ -116,7 +121,7 @@ absl::StatusOr<bool> Credentials::ReloadPeerCertificates() {
 
 absl::Status Credentials::ReadHttp() {
   if (!options_.http_tls.configured()) return absl::OkStatus();
-  auto material = ReadTlsFiles(options_.http_tls);
+  auto material = ReadHttpsFiles(options_, peer_material_);
   if (!material.ok()) return material.status();
   http_material_ = *std::move(material);
   auto created = TlsContext::Create(options_.http_tls, http_material_, peer_material_.ca_certificates);
@@ -128,7 +133,7 @@ absl::Status Credentials::ReadHttp() {
 }
 
 absl::StatusOr<bool> Credentials::ReloadHttpCertificates() {
-  auto material = ReadTlsFiles(options_.http_tls);
+  auto material = ReadHttpsFiles(options_, peer_material_);
   if (!material.ok()) return material.status();
   if (*material == http_material_) return false;
   if (auto status = http_->Replace(*material, peer_material_.ca_certificates); !status.ok()) return status;
@@ -172,8 +177,11 @@ void Credentials::Watch(std::function<void(std::shared_ptr<const TokenTable>)> o
         {"certificates for other nodes (-tls-*)", PathsOf(options_.tls), [this] { return ReloadPeerCertificates(); }});
   }
   if (options_.http_tls.configured()) {
-    files.push_back({"certificates for clients (-http-tls-*)", PathsOf(options_.http_tls),
-                     [this] { return ReloadHttpCertificates(); }});
+    // The certificate is checked against -tls-ca, so a change of that file can make it unusable too.
+    std::vector<std::string> paths = PathsOf(options_.http_tls);
+    if (options_.tls.configured()) paths.push_back(options_.tls.ca_certificates.path);
+    files.push_back(
+        {"certificates for clients (-http-tls-*)", std::move(paths), [this] { return ReloadHttpCertificates(); }});
   }
   if (!options_.tokens.path.empty()) {
     files.push_back({"tokens (-tokens)", {options_.tokens.path}, [this] { return ReloadTokens(); }});

@@ -110,6 +110,26 @@ TEST_F(HttpsCluster, ChangedCertificateIsUsedWithoutRestart) {
   EXPECT_EQ(cluster_.Ask(2, "GET", "/healthz").status, 200);
 }
 
+TEST_F(HttpsCluster, RenewedCertificateThatClientsWouldRejectIsNotLoaded) {
+  files_.Write("http", files_.ours.Sign({.names = "DNS:localhost,IP:127.0.0.1"}));
+  cluster_.Start(1, files_.PeerFlags("node1") + files_.HttpFlags("http"));
+  ASSERT_TRUE(Eventually([&] { return cluster_.Status(1).status == 200; }));
+  const std::string names = CertificateFiles::NamesOf("node1");
+  const std::pair<Signed, std::string> renewals[] = {
+      {files_.ours.Sign({.names = "DNS:elsewhere"}), "must be valid for"},
+      {files_.ours.Sign({.names = names, .usage = "clientAuth"}), "must permit serverAuth"},
+      {files_.ours.Sign({.names = names, .valid_until = -60}), "has expired"},
+      {files_.ours.Sign({.names = names, .valid_from = 1800}), "not yet valid"},
+      {files_.foreign.Sign({.names = names}), "does not trust"}};
+  for (const auto& renewal : renewals) {
+    files_.Write("http", renewal.first);
+    cluster_.Signal(1, SIGHUP);
+    ASSERT_TRUE(Eventually([&] {
+      return cluster_.Ask(1, "GET", "/api/health").body.find(renewal.second) != std::string::npos;
+    })) << renewal.second;
+  }
+}
+
 TEST_F(HttpsCluster, ThousandsOfUnfinishedHandshakesDoNotBlockOtherClients) {
   StartAll();
   std::vector<int> half;

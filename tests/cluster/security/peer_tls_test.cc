@@ -196,16 +196,36 @@ TEST_F(PeerTls, NodeWithoutCertificateIsExcluded) {
 TEST_F(PeerTls, NodeWithCertificateOfAnotherAuthorityIsExcluded) {
   StartTwo();
   files_.Write("node3", files_.foreign.Sign({.names = CertificateFiles::NamesOf("node3")}));
-  Start(3);
+  files_.Write("both.crt", files_.ours.certificate() + files_.foreign.certificate());
+  cluster_.Start(3, files_.PeerFlags("node3", "both"));
   ExpectThirdLeftOut();
 }
 
-TEST_F(PeerTls, NodeWithExpiredCertificateIsExcluded) {
+TEST_F(PeerTls, NodeWithAnUntrustedOrExpiredCertificateDoesNotStart) {
+  const auto expect_refusal = [&](const Signed& own, int exit, const std::string& reason) {
+    files_.Write("node3", own);
+    const RunResult run = RunToEnd(cluster_.Arguments(3, files_.PeerFlags("node3")));
+    EXPECT_EQ(run.exit, exit);
+    EXPECT_THAT(run.err, HasSubstr(reason));
+  };
+  const std::string names = CertificateFiles::NamesOf("node3");
+  expect_refusal(files_.foreign.Sign({.names = names}), 1, "does not trust its own certificate");
+  expect_refusal(files_.ours.Sign({.names = names, .valid_until = -60}), 75, "has expired");
+  expect_refusal(files_.ours.Sign({.names = names, .valid_from = 1800}), 75, "not yet valid");
+  files_.Write("ca.crt", files_.ours.Renew(-60));
+  expect_refusal(files_.ours.Sign({.names = names}), 75, "has expired");
+}
+
+TEST_F(PeerTls, AuthorityThatIsRemovedTooEarlyStaysInUse) {
   StartTwo();
-  files_.Write("node3", files_.ours.Sign(
-                            {.names = CertificateFiles::NamesOf("node3"), .valid_from = -7200, .valid_until = -3600}));
-  Start(3);
-  ExpectThirdLeftOut();
+  files_.Write("old.crt", files_.ours.certificate());
+  files_.Write("ca.crt", files_.foreign.certificate());
+  for (const int node : {1, 2}) {
+    cluster_.Signal(node, SIGHUP);
+    ASSERT_TRUE(WaitForLogLine(node, "does not trust its own certificate"));
+  }
+  cluster_.Start(3, files_.PeerFlags("node3", "old"));
+  EXPECT_TRUE(cluster_.WaitForAgreement()) << cluster_.ErrorOutput(3);
 }
 
 TEST_F(PeerTls, NodeWhoseCertificateNamesAnotherNodeIsRejected) {

@@ -42,7 +42,7 @@ class CertificatesInUse : public ::testing::Test {
   static constexpr long kDay = 24 * 3600;
 
   // Loads a certificate of `signer` that is valid for 100 days, followed by `intermediates`, for peers, and also for
-  // HTTPS if `http` is set. Returns the reports as "flag authority days".
+  // HTTPS if `http` is set. Returns the reports as "flag authority days", or the error.
   std::vector<std::string> Describe(const test::Authority& signer, const std::string& intermediates,
                                     const std::string& trusted, bool http = false) const {
     const test::Signed node = signer.Sign({.names = "URI:raftly:node1", .valid_until = 100 * kDay});
@@ -57,7 +57,7 @@ class CertificatesInUse : public ::testing::Test {
     if (http) options.http_tls = {file({"http-tls-cert"}, node.certificate + intermediates), options.tls.key};
     const Logger log("node1", LogLevel::kError);
     const Credentials credentials(options, log);
-    EXPECT_TRUE(credentials.status().ok()) << credentials.status();
+    if (!credentials.status().ok()) return {credentials.status().ToString()};
     std::vector<std::string> lines;
     for (const CertificateReport& one : credentials.DescribeCertificates(WallClockMs())) {
       const int64_t days = (one.expires_in_ms / 1000 + kDay / 2) / kDay;
@@ -93,8 +93,8 @@ TEST_F(CertificatesInUse, IntermediateIsFoundInEitherFileForPeersAndForHttps) {
                                      "http-tls-cert  100", "http-tls-cert CN=intermediate 5", "tls-ca CN=root 3000"));
 }
 
-TEST_F(CertificatesInUse, CertificateOfAnUnlistedAuthorityIsUntrusted) {
-  EXPECT_THAT(Describe(old_, "", root_.certificate()), ::testing::ElementsAre("tls-cert  100 untrusted"));
+TEST_F(CertificatesInUse, CertificateOfAnUnlistedAuthorityIsRefused) {
+  EXPECT_THAT(Describe(old_, "", root_.certificate()), ::testing::ElementsAre(::testing::HasSubstr("does not trust")));
 }
 
 }  // namespace
