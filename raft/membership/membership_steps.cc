@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "raft/storage/identity.h"
+#include "raft/storage/member_addresses.h"
 #include "raft/storage/node_id.h"
 
 namespace raftly {
@@ -19,14 +20,6 @@ absl::Status NoMember(const NodeId& node) { return absl::NotFoundError(absl::Str
 
 bool IsChangeInProgress(const Members& current) { return current.configuration.joint() || !current.joining.empty(); }
 
-// Normalizes an address for comparison: the hosts "localhost" and "[::1]" become "127.0.0.1".
-std::string Canonical(const std::string& address) {
-  for (const std::string_view alias : {"localhost:", "[::1]:"}) {
-    if (address.starts_with(alias)) return absl::StrCat("127.0.0.1:", address.substr(alias.size()));
-  }
-  return address;
-}
-
 // Returns an error if another member already uses one of the addresses in `member`. If `node` replaces a member,
 // `replaced` is that member's id, and its addresses may be reused.
 absl::Status CheckAddressesUnused(const Members& current, const NodeId& node, const Member& member,
@@ -35,7 +28,7 @@ absl::Status CheckAddressesUnused(const Members& current, const NodeId& node, co
     if (other == node || other == replaced) continue;
     for (const auto& [theirs, ours] :
          {std::pair(known.peer_address, member.peer_address), std::pair(known.client_address, member.client_address)}) {
-      if (!ours.empty() && Canonical(ours) == Canonical(theirs)) {
+      if (!ours.empty() && CanonicalAddress(ours) == CanonicalAddress(theirs)) {
         return absl::InvalidArgumentError(absl::StrCat(ours, " is the address of ", other));
       }
     }

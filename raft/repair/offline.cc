@@ -476,6 +476,8 @@ absl::Status ChangeAddresses(const StoppedNode& node, const Confirm& confirm) {
   const Plan plan{.members = WithNewAddresses(*report->members_in_log, *changes).nodes,
                   .moved = *changes,
                   .is_done = ReadAddressChanges(node.files, node.directory) == changes};
+  if (absl::Status status = CheckAddressesDiffer(plan.members, report->members_in_log->nodes); !status.ok())
+    return absl::InvalidArgumentError(absl::StrCat(status.message(), "; correct ", node.names.addresses));
   if (absl::Status status = Approve(node, plan, confirm); !status.ok()) return status;
   // Write even if the plan is done, because an interrupted call may not have made its change durable.
   return WriteAddressChanges(node.files, node.directory, *changes);

@@ -39,13 +39,39 @@ absl::Status CheckAddressesOfKind(const std::map<NodeId, Member>& members, std::
       absl::StrCat(local, " has a loopback address, to which ", remote, " cannot connect from another machine"));
 }
 
+bool ShareAddress(const std::map<NodeId, Member>& members, const NodeId& one, const NodeId& other,
+                  std::string Member::*kind) {
+  if (!members.contains(one) || !members.contains(other)) return false;
+  const std::string& address = members.at(one).*kind;
+  return !address.empty() && CanonicalAddress(address) == CanonicalAddress(members.at(other).*kind);
+}
+
 }  // namespace
+
+std::string CanonicalAddress(const std::string& address) {
+  for (const std::string_view alias : {"localhost:", "[::1]:"}) {
+    if (address.starts_with(alias)) return absl::StrCat("127.0.0.1:", address.substr(alias.size()));
+  }
+  return address;
+}
 
 bool IsWildcardHost(std::string_view host) { return host.find_first_not_of("0.:") == std::string_view::npos; }
 
 absl::Status CheckMemberAddresses(const std::map<NodeId, Member>& members) {
   const absl::Status peers = CheckAddressesOfKind(members, &Member::peer_address);
   return peers.ok() ? CheckAddressesOfKind(members, &Member::client_address) : peers;
+}
+
+absl::Status CheckAddressesDiffer(const std::map<NodeId, Member>& members, const std::map<NodeId, Member>& before) {
+  for (const auto kind : {&Member::peer_address, &Member::client_address}) {
+    for (const auto& [one, member] : members) {
+      for (const auto& [other, unused] : members) {
+        if (one < other && ShareAddress(members, one, other, kind) && !ShareAddress(before, one, other, kind))
+          return absl::InvalidArgumentError(absl::StrCat(one, " and ", other, " both have the address ", member.*kind));
+      }
+    }
+  }
+  return absl::OkStatus();
 }
 
 }  // namespace raftly

@@ -138,7 +138,8 @@ GrpcErrorHandler GrpcErrorsTo(const Logger& log) {
 // Only a node that founds a cluster stores the addresses in its flags.
 absl::Status CheckFirstAddresses(FileSystem& files, const Options& options) {
   if (options.join || files.Read(options.data_dir + "/identity").ok()) return absl::OkStatus();
-  const absl::Status usable = CheckMemberAddresses(FirstMembers(options));
+  absl::Status usable = CheckMemberAddresses(FirstMembers(options));
+  if (usable.ok()) usable = CheckAddressesDiffer(FirstMembers(options));
   if (usable.ok()) return usable;
   return absl::InvalidArgumentError(absl::StrCat(
       usable.message(), "; correct -grpc-addr or -peers, and list every node in -http-peers, including this one"));
