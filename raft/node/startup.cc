@@ -12,6 +12,30 @@ namespace {
 // How long to wait before retrying the repair of a corrupt log when the disk is full.
 constexpr Duration kFullDiskRetry = std::chrono::seconds(1);
 
+// Whether the log shows that the directory `incarnation` has founded a cluster that has never had another member.
+bool HasAlwaysBeenAlone(const Wal::OpenResult& log, const std::string& incarnation) {
+  if (log.base.index) return false;
+  bool is_founder = false;
+  for (const Entry& entry : log.entries) {
+    const auto members = entry.type == EntryType::kConfig ? DecodeMembers(entry.data.view()) : std::nullopt;
+    if (!members) continue;
+    if (members->nodes.size() != 1) return false;
+    is_founder = members->nodes.begin()->second.incarnation == incarnation;
+  }
+  return is_founder;
+}
+
+// The members in the log take precedence over the configured ones. So a node whose first start lacked its peers would
+// go on serving its own cluster beside theirs. A cluster that has shrunk or was restored may keep its old peers.
+absl::Status CheckNotFoundedAlone(const NodeConfig& config, const Wal::OpenResult& log) {
+  if (config.first_members.size() < 2 || !HasAlwaysBeenAlone(log, log.hard_state.owner.incarnation))
+    return absl::OkStatus();
+  return absl::FailedPreconditionError(absl::StrCat(
+      config.data_dir,
+      ": holds a cluster that this node has founded alone, but now the node is given peers; to form a cluster with "
+      "them, empty the directory; to keep its data, start without peers and let them join"));
+}
+
 }  // namespace
 
 absl::Status CheckStateAheadOfLog(const NodeConfig& config, const RecoveredState& recovered) {
@@ -39,6 +63,7 @@ absl::StatusOr<DirectoryContents> Startup::ReadDirectory() {
   if (absl::IsDataLoss(opened.status())) return AssessDamage(opened.status(), wal);
   if (!opened.ok()) return opened.status();
   if (absl::Status status = identity_.CheckAgainstLog(*opened, snapshots_->application()); !status.ok()) return status;
+  if (absl::Status status = CheckNotFoundedAlone(config_, *opened); !status.ok()) return status;
   absl::StatusOr<std::optional<Snapshots::Info>> snapshot = snapshots_->Open(opened->base);
   if (absl::IsDataLoss(snapshot.status())) {
     opened->log.reset();  // unlocks the directory
