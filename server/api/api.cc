@@ -90,7 +90,8 @@ void Api::RegisterAll(const ApiConfig& config) {
       config.peer_port_error);
   RegisterLogApi(router_, [this](size_t n) { return node_.Tail(n); });
   RegisterClusterApi(router_, fan_out_);
-  RegisterHealthApi(router_, config.own_report, monitor_, history_, fan_out_);
+  RegisterHealthApi(
+      router_, config.own_report, [this] { return node_.status().cluster_id; }, monitor_, history_, fan_out_);
   RegisterEventApi(router_, watcher_, events_);
   RegisterWatchApi(router_, replica_.watch_hub(), replica_.service());
   chaos_api_.Register(router_);

@@ -3,6 +3,7 @@
 #include "absl/strings/str_cat.h"
 #include "base/clock.h"
 #include "base/parse_number.h"
+#include "server/api/access/access_control.h"
 #include "server/http/url.h"
 
 namespace raftly {
@@ -18,10 +19,14 @@ absl::StatusOr<int64_t> SinceParameter(const HttpRequest& request) {
 
 }  // namespace
 
-void RegisterHealthApi(Router& router, const std::function<NodeReport()>& own_report, const HealthMonitor& monitor,
+void RegisterHealthApi(Router& router, const std::function<NodeReport()>& own_report,
+                       const std::function<std::string()>& cluster_id, const HealthMonitor& monitor,
                        const RecentHistory& history, FanOut& fan_out) {
-  router.AddPriority("GET", "/api/health",
-                     [own_report](const HttpRequest&) { return HttpResponse{.body = ToJson(own_report())}; });
+  router.AddPriority("GET", "/api/health", [own_report, cluster_id](const HttpRequest&) {
+    HttpResponse response{.body = ToJson(own_report())};
+    if (const std::string id = cluster_id(); !id.empty()) response.headers.emplace_back(kClusterHeader, id);
+    return response;
+  });
   router.AddPriority("GET", "/api/cluster/health",
                      [&monitor](const HttpRequest&) { return HttpResponse{.body = ToJson(*monitor.health())}; });
   router.Add("GET", "/api/history", Blocking([&history](const HttpRequest& request) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <string>
 
 #include "server/api/cluster/fan_out.h"
 #include "server/api/health/health_monitor.h"
@@ -10,9 +11,10 @@
 
 namespace raftly {
 
-// Adds /api/health and /api/history, which describe this node, and their counterparts below /api/cluster. The function
-// `own_report` must be thread-safe. The monitor must be started before the first request arrives.
-void RegisterHealthApi(Router& router, const std::function<NodeReport()>& own_report, const HealthMonitor& monitor,
+// Adds /api/health and /api/history, which describe this node, and their counterparts below /api/cluster. Both
+// functions must be thread-safe. The monitor must be started before the first request arrives.
+void RegisterHealthApi(Router& router, const std::function<NodeReport()>& own_report,
+                       const std::function<std::string()>& cluster_id, const HealthMonitor& monitor,
                        const RecentHistory& history, FanOut& fan_out);
 
 }  // namespace raftly

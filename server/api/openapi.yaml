@@ -477,6 +477,8 @@ paths:
       responses:
         '200':
           description: The report
+          headers:
+            Raftly-Cluster: { schema: { type: string }, description: 'id of the cluster, once the node knows it' }
           content:
             application/json:
               schema: { $ref: '#/components/schemas/NodeReport' }

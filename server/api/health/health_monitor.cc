@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "base/clock.h"
 #include "base/readable.h"
+#include "server/api/access/access_control.h"
 
 namespace raftly {
 namespace {
@@ -19,7 +20,7 @@ constexpr Duration kRecordProblemAfter = std::chrono::seconds(1);
 // A report has about 1 KiB, plus 150 bytes per member. Texts from it are copied into each assessment.
 constexpr size_t kMaxReportBytes = size_t{64} << 10;
 
-absl::StatusOr<NodeReport> ReportFrom(const NodeId& node, const PeerResponse& answer) {
+absl::StatusOr<NodeReport> ReportFrom(const NodeId& node, const std::string& cluster_id, const PeerResponse& answer) {
   if (answer.outcome != PeerResponse::Outcome::kResponded) return absl::UnavailableError(answer.error);
   if (answer.response.status != 200)
     return absl::PermissionDeniedError(absl::StrCat("HTTP status ", answer.response.status));
@@ -27,6 +28,11 @@ absl::StatusOr<NodeReport> ReportFrom(const NodeId& node, const PeerResponse& an
   auto report = ParseNodeReport(answer.response.body);
   if (!report.ok()) return absl::UnavailableError(absl::StrCat("invalid response: ", report.status().message()));
   if (report->id != node) return absl::UnavailableError(absl::StrCat(report->id, " responds at its address"));
+  // The leader of another cluster could otherwise pass for ours, and hide all problems of replication.
+  for (const auto& [name, value] : answer.response.headers) {
+    if (name == kClusterHeader && !cluster_id.empty() && value != cluster_id)
+      return absl::UnavailableError("a node of another cluster responds at its address");
+  }
   return report;
 }
 
@@ -74,7 +80,7 @@ void HealthMonitor::OnResponse(const NodeId& node, const PeerResponse& answer) {
   if (found == peers_.end()) return;
   PolledPeer& peer = found->second;
   const Time now = dependencies_.loop.Now();
-  auto report = ReportFrom(node, answer);
+  auto report = ReportFrom(node, dependencies_.status().cluster_id, answer);
   if (report.ok()) {
     peer = {.heard_at = now, .report = *std::move(report)};
     if (!collecting_) Refresh();
