@@ -127,6 +127,55 @@ class Addresses(unittest.TestCase):
         self.assertTrue(eventually(lambda: "-join is ignored" in self.log(2) and writes(2)), self.log(2))
         self.assertEqual(list(addresses(1)), ["node1"])
 
+    def test_node_that_has_founded_a_cluster_alone_refuses_peers(self):
+        alone = self.start(1)
+        self.assertTrue(eventually(lambda: request(1, "GET", "/api/cluster/members")[1].get("index")))
+        self.assertTrue(eventually(lambda: writes(1)))
+        alone.kill()
+        alone.wait()
+        again = self.start(1, PEERS[1], HTTP_PEERS, "-initial-cluster-state=existing")
+        self.assertTrue(eventually(lambda: again.poll() is not None or writes(1)))
+        self.assertEqual(again.poll(), 1)
+        self.assertIn("has founded alone", self.log(1))
+        self.start(1)
+        self.assertTrue(eventually(lambda: request(1, "GET", "/keys/k")[0] == 200))
+
+    def test_cluster_that_has_shrunk_to_one_node_may_keep_its_peers(self):
+        alone = self.start(1, host="10.0.0.1")
+        self.assertTrue(eventually(lambda: writes(1)))
+        run(program("raftly-client"), "10.0.0.1:8001", "member", "add", "node2", "10.0.0.2:7001", "10.0.0.2:8001")
+        run(program("raftly-client"), "10.0.0.1:8001", "member", "remove", "node2")
+        alone.kill()
+        alone.wait()
+        self.start(1, PEERS[1], HTTP_PEERS)
+        self.assertTrue(eventually(lambda: writes(1)), self.log(1))
+
+    def test_founder_with_one_address_for_two_peers_is_refused(self):
+        node = self.start(1, "-peers=node2=10.0.0.2:7001,node3=10.0.0.2:7001", HTTP_PEERS)
+        self.assertTrue(eventually(lambda: node.poll() is not None or addresses(1)))
+        self.assertIn("node2 and node3 both have the address 10.0.0.2:7001", self.log(1))
+
+    def test_offline_change_to_the_address_of_another_member_is_refused(self):
+        for node in self.start_cluster():
+            node.kill()
+            node.wait()
+
+        def change(flag):
+            command = [program("raftly-server"), "-recover", self.directory / "3", flag]
+            return subprocess.run(command, input="yes\n", capture_output=True, text=True)
+
+        self.assertIn("node1 and node2 both have", change("-peers=node1=10.0.0.2:7001").stderr)
+        self.assertIn("node1 and node2 both have", change("-http-peers=node1=new:1,node2=new:1").stderr)
+        self.assertFalse((self.directory / "3/addresses").exists())
+        self.assertEqual(change("-peers=node1=10.0.0.2:7001,node2=10.0.0.1:7001").returncode, 0)
+
+    def test_health_notices_a_member_that_serves_another_cluster(self):
+        self.start(1)
+        for i in (2, 3):
+            self.start(i, PEERS[i], HTTP_PEERS)
+        evidence = "a node of another cluster responds"
+        self.assertTrue(eventually(lambda: evidence in str(request(2, "GET", "/api/cluster/health"))))
+
     def test_health_notices_another_node_at_the_address_of_the_leader(self):
         self.start_cluster()
         self.spawn([program("raftly-server"), "-id=stranger", f"-data-dir={self.directory}/stranger"],
