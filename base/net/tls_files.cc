@@ -14,7 +14,6 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "base/clock.h"
 #include "base/net/node_certificate.h"
 
 namespace raftly {
@@ -173,10 +172,15 @@ absl::Status UseCaCertificates(SSL_CTX* context, const TlsMaterial& material, co
   return absl::OkStatus();
 }
 
-// Returns X509_V_OK, or the error that a handshake would find in `chain`.
+// Returns X509_V_OK, or the error that a handshake would find in `chain`. Without `authorities`, the certificate itself
+// counts as trusted, and its dates are still checked.
 int VerifyChain(const std::vector<Certificate>& chain, const std::string& authorities, bool with_those_of_machine) {
   const std::unique_ptr<X509_STORE, Deleter<X509_STORE_free>> store(X509_STORE_new());
   for (const Certificate& one : ParseCertificates(authorities)) X509_STORE_add_cert(store.get(), one.get());
+  if (authorities.empty()) {
+    X509_STORE_add_cert(store.get(), chain.front().get());
+    X509_STORE_set_flags(store.get(), X509_V_FLAG_PARTIAL_CHAIN);
+  }
   if (with_those_of_machine) X509_STORE_set_default_paths(store.get());
   const auto free_list = [](STACK_OF(X509) * list) { sk_X509_free(list); };
   const std::unique_ptr<STACK_OF(X509), decltype(free_list)> sent(sk_X509_new_null(), free_list);
@@ -187,13 +191,6 @@ int VerifyChain(const std::vector<Certificate>& chain, const std::string& author
   const bool verified = X509_verify_cert(context.get()) == 1;
   ERR_clear_error();
   return verified ? X509_V_OK : X509_STORE_CTX_get_error(context.get());
-}
-
-// Like VerifyChain, for a certificate whose authority is unknown.
-int VerifyDates(const X509* certificate) {
-  const int64_t now_ms = WallClockMs();
-  if (now_ms < UnixMs(X509_get0_notBefore(certificate))) return X509_V_ERR_CERT_NOT_YET_VALID;
-  return now_ms < UnixMs(X509_get0_notAfter(certificate)) ? X509_V_OK : X509_V_ERR_CERT_HAS_EXPIRED;
 }
 
 absl::Status VerificationError(const TlsFile& file, int error) {
@@ -302,12 +299,9 @@ absl::StatusOr<TlsMaterial> ReadHttpsFilesOfNode(const TlsFiles& files, const st
   }
   if (X509_check_purpose(chain.front().get(), X509_PURPOSE_SSL_SERVER, /*ca=*/0) != 1)
     return FlagError(files.certificate, "the certificate must permit serverAuth");
-  int error = VerifyDates(chain.front().get());
-  if (error == X509_V_OK && !authorities.empty()) {
-    // Loading the machine's authorities is slow, so try without them first.
-    error = VerifyChain(chain, authorities, /*with_those_of_machine=*/false);
-    if (error != X509_V_OK) error = VerifyChain(chain, authorities, /*with_those_of_machine=*/true);
-  }
+  // Loading the machine's authorities is slow, so try without them first.
+  int error = VerifyChain(chain, authorities, /*with_those_of_machine=*/false);
+  if (error != X509_V_OK) error = VerifyChain(chain, authorities, /*with_those_of_machine=*/true);
   if (error != X509_V_OK) return VerificationError(files.certificate, error);
   return material;
 }
