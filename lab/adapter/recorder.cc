@@ -83,7 +83,8 @@ absl::Status RunRecorder::OnReports(const Reports& reports) {
   // A node that aborts may not have reported all its changes.
   if (!reports.aborts.empty()) return absl::OkStatus();
   for (size_t node = 0; node < nodes_.size(); ++node) {
-    if (absl::Status status = changes[node].log ? FillInCompacted(node) : absl::OkStatus(); !status.ok()) return status;
+    if (!changes[node].log) continue;
+    if (absl::Status status = FillInCompacted(node, reports); !status.ok()) return status;
   }
   if (absl::Status status = CheckAnnounced(reports); !status.ok()) return status;
   for (const Reports::State& state : reports.states) {
@@ -140,19 +141,40 @@ void RunRecorder::CheckApply(const Reports::Apply& apply, Changes& changes) {
   highest = std::max(highest, apply.index);
 }
 
+// Returns the entry that a node in `term` must have if it treats `index` as committed. An adapter need not reveal that
+// a leader has committed the library's own entry, so the leader's log stands in for such entries.
+std::optional<ReportedEntry> RunRecorder::ExpectedEntry(uint64_t index, uint64_t term) const {
+  if (index <= checker_.committed().size()) return checker_.committed()[index - 1].entry;
+  const auto later = leader_logs_.upper_bound(term);
+  if (later == leader_logs_.begin()) return std::nullopt;
+  const WholeLog& log = std::prev(later)->second;
+  return index <= log.size() ? log[index - 1] : std::nullopt;
+}
+
 // A node may load a snapshot, or append, apply and compact entries within one request. It then never reports these
 // entries, but they are the committed ones.
-absl::Status RunRecorder::FillInCompacted(size_t index_of_node) {
+absl::Status RunRecorder::FillInCompacted(size_t index_of_node, const Reports& reports) {
   ReportedNode& node = nodes_[index_of_node];
   const uint64_t reported_from = histories_[index_of_node].reported_from;
-  const auto& committed = checker_.committed();
+  uint64_t term = node.term;
+  uint64_t commit = node.commit;
+  for (const Reports::State& state : reports.states) {
+    if (state.node != index_of_node) continue;
+    term = state.term;
+    commit = state.commit;
+  }
+  // The node may also have applied the library's own entries, for which an adapter need not report "apply".
+  uint64_t applied = std::max(node.snapshot, node.applied);
+  for (; greeting_.can_snapshot && (applied < commit || !greeting_.reports_commit); ++applied) {
+    const std::optional<ReportedEntry> next = ExpectedEntry(applied + 1, term);
+    if (!next || next->command != kNoCommand) break;
+  }
   if (node.log.size() < node.snapshot) node.log.resize(node.snapshot);
   for (uint64_t index = 1; index <= std::max(node.snapshot, reported_from - 1); ++index) {
     std::optional<ReportedEntry>& entry = node.log[index - 1];
-    const bool settled = index <= std::max(node.snapshot, node.applied);
-    if (index <= committed.size()) {
-      if (committed[index - 1].entry && (settled || !entry)) entry = committed[index - 1].entry;
-    } else if (!entry && !settled) {
+    if (index <= applied || (!entry && index <= checker_.committed().size())) {
+      if (const auto expected = ExpectedEntry(index, term)) entry = expected;
+    } else if (!entry) {
       return absl::InvalidArgumentError(absl::StrCat("has reported the log of ", node.id, " from index ", reported_from,
                                                      ", but no \"log\" or \"restore\" event covers index ", index));
     }
@@ -215,6 +237,7 @@ void RunRecorder::RecordLog(size_t index_of_node, const Changes& changes) {
                                {field::kIndex, index},
                                {field::kTerm, node.At(index).value_or(ReportedEntry()).term}});
   }
+  if (node.role == Role::kLeader && (changes.log || changes.elected)) leader_logs_[node.term] = node.log;
   if (!changes.log) return;
   WholeLog& traced = histories_[index_of_node].traced_log;
   const auto same = static_cast<size_t>(std::ranges::mismatch(traced, node.log).in1 - traced.begin());

@@ -59,7 +59,8 @@ class RunRecorder : public Trace {
   absl::Status CheckAnnounced(const Reports& reports);
   void ReplaceLog(const Reports::Log& log);
   void CheckApply(const Reports::Apply& apply, Changes& changes);
-  absl::Status FillInCompacted(size_t node);
+  std::optional<ReportedEntry> ExpectedEntry(uint64_t index, uint64_t term) const;
+  absl::Status FillInCompacted(size_t node, const Reports& reports);
   void RecordRecovery(const Reports::State& state);
   void RecordState(const Reports::State& state, Changes& changes);
   void RecordLog(size_t node, const Changes& changes);
@@ -71,6 +72,7 @@ class RunRecorder : public Trace {
   SimScheduler clock_{0};
   std::vector<ReportedNode> nodes_;
   std::vector<History> histories_;
+  std::map<uint64_t, WholeLog> leader_logs_;  // by term
   RuleChecker checker_{nodes_};
   std::optional<size_t> starting_;  // the node that the current request starts
   std::map<CommandId, Write> writes_;

@@ -39,6 +39,10 @@ def state(node="n1", **fields):
     return {"e": "state", "node": node, "term": 0, "role": "follower", **fields}
 
 
+def put(at_ms, value, node="leader"):
+    return {"at_ms": at_ms, "do": "put", "node": node, "key": "x", "value": str(value)}
+
+
 class LabTest(unittest.TestCase):
     def setUp(self):
         self.directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
@@ -54,6 +58,14 @@ class LabTest(unittest.TestCase):
     def assert_fits_terminal(self):
         self.assertLessEqual(max(map(len, self.output.partition("To repeat")[0].splitlines())), 80, self.output)
 
+    def script(self, actions, duration_ms, **settings):
+        """Returns the flags that run these actions on three nodes."""
+        experiment = {"format": 1, "nodes": 3, "seed": 1, "duration_ms": duration_ms, "actions": actions}
+        path = self.directory / "script.json"
+        defaults = {"snapshot_every": 4, "late_percent": 0, "late_ms": 0}
+        path.write_text(json.dumps({**defaults, **settings, "experiment": experiment}))
+        return "--experiment", path
+
     def saved(self, suffix):
         (path,) = self.directory.glob("raftly-pages/seed-*" + suffix)
         return path
@@ -64,6 +76,13 @@ class Violations(LabTest):
         output = self.lab(0, PLAIN_RAFT, "--seeds", "1-40")
         self.assertRegex(output, r"No violation in 40 seeds, with \d{3} confirmed writes. This proves nothing")
         self.assertIn("All checks could run.", output)
+
+    def test_own_entry_that_is_compacted_without_any_report_is_no_violation(self):
+        # When the first leader returns, the no-op of the second leader replaces its write.
+        script = self.script([{"at_ms": 600, "do": "isolate", "node": "leader"}, put(610, 1)], 1700)
+        for reports in (["commit", "log", "vote"], ["log", "vote"]):
+            with self.subTest(reports):
+                self.lab(0, faulty("HidesOwnEntries", reports=reports), *script)
 
     def test_each_planted_bug_is_found_and_told_in_twelve_steps(self):
         bugs = {
@@ -98,16 +117,13 @@ class Violations(LabTest):
         }
         # The first leader is cut off with a write, and later needs a snapshot. The second leader restarts.
         actions = [{"at_ms": 600, "do": "isolate", "node": "leader"}]
-        for value, at_ms in enumerate([610, 1500, 1510, 1520, 1530], 1):
-            actions.append({"at_ms": at_ms, "do": "put", "node": "leader", "key": "x", "value": str(value)})
+        actions += [put(at_ms, value) for value, at_ms in enumerate([610, 1500, 1510, 1520, 1530], 1)]
         actions += [{"at_ms": 1600, "do": "crash", "node": "leader"}]
-        experiment = {"format": 1, "nodes": 3, "seed": 1, "duration_ms": 1700, "actions": actions}
-        script = self.directory / "script.json"
-        script.write_text(json.dumps({"snapshot_every": 4, "late_percent": 0, "late_ms": 0, "experiment": experiment}))
-        self.lab(0, PLAIN_RAFT, "--experiment", script)
+        script = self.script(actions, 1700)
+        self.lab(0, PLAIN_RAFT, *script)
         for defect, words in defects.items():
             with self.subTest(defect):
-                self.assertIn(words, self.lab(1, faulty(defect), "--experiment", script))
+                self.assertIn(words, self.lab(1, faulty(defect), *script))
 
     def test_required_events_suffice_to_find_a_lost_write(self):
         output = self.lab(1, faulty("ReportsLittleAndVotesForAnyLog", reports=[]))

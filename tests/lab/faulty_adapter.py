@@ -95,6 +95,22 @@ class LoadsSnapshotSilently(PlainRaft):
             super().emit(event, **fields)
 
 
+class HidesOwnEntries(PlainRaft):
+    """Is correct. It reports no "apply" for a no-op, and a follower compacts each entry as soon as it is committed."""
+
+    def emit(self, event, **fields):
+        if event != "apply" or fields["command"]:
+            super().emit(event, **fields)
+
+    def state(self):
+        return super().state() | ({} if "commit" in greeting["reports"] else {"commit": None})
+
+    def commit_through(self, index):
+        super().commit_through(index)
+        if self.role == "follower" and self.commit > self.base():
+            self.store_snapshot((self.commit, self.term_at(self.commit), list(self.commands)))
+
+
 class ReportsNoCommit(PlainRaft):
     def state(self):
         return super().state() | {"commit": 0}
@@ -144,4 +160,5 @@ class NeedsOrderedConnections(PlainRaft):
 
 
 greeting = dict(network="messages", election_ms=300, can=["restart", "snapshots"], reports=["vote", "commit", "log"])
-serve(globals()[sys.argv[1]], tick_ms=20, **greeting | json.loads(sys.argv[2] if sys.argv[2:] else "{}"))
+greeting |= json.loads(sys.argv[2] if sys.argv[2:] else "{}")
+serve(globals()[sys.argv[1]], tick_ms=20, **greeting)
