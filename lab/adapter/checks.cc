@@ -25,9 +25,12 @@ std::vector<RuleCheck> ChecksFor(const Greeting& greeting) {
       {Rule::kLogMatching, {"log-matching", "logs with a common entry are equal up to that entry"}, log},
       {Rule::kCommit, {"commit-rule", "a leader commits only through an entry of its term that a majority has"}, both},
       {Rule::kSameCommands, {"same-commands", "all nodes apply the same commands in the same order"}},
+      {Rule::kProposedCommands, {"proposed-commands", "nodes apply only commands that a client has sent"}},
+      {Rule::kAppliedOnce, {"applied-once", "a write is applied at only one index"}},
       {Rule::kNoAbort, {"no-abort", "no node aborts"}},
       {Rule::kNoSnapshotLoop, {"no-snapshot-loop", "no node installs the same snapshot again and again"}},
       {Rule::kProgress, {"progress", "all nodes apply a new write after the last fault"}},
+      {Rule::kMajorityProgress, {"majority-progress", "a majority applies a new write without the other nodes"}},
   };
 }
 
@@ -173,6 +176,18 @@ void RuleChecker::OnApply(const ReportedNode& node, uint64_t index, CommandId co
   // Many libraries do not show their own entries to the state machine.
   for (uint64_t skipped = node.applied + 1; skipped < index; ++skipped) CheckApplied(node, skipped, kNoCommand, true);
   CheckApplied(node, index, command, false);
+  if (command != kNoCommand) CheckProposedOnce(node, index, command);
+}
+
+void RuleChecker::CheckProposedOnce(const ReportedNode& node, uint64_t index, CommandId command) {
+  const std::string what = absl::StrCat(node.id, " applies ", NameOf(command), " at index ", index);
+  if (!proposed_.contains(command)) return Report(Rule::kProposedCommands, what + ", although no client has sent it.");
+  const uint64_t before = std::exchange(proposed_[command], index);
+  if (before == 0 || before == index) return;
+  Report(
+      Rule::kAppliedOnce,
+      absl::StrCat(what, ", although it was already applied at index ", before, ". Its client has sent it only once."),
+      command);
 }
 
 void RuleChecker::CheckApplied(const ReportedNode& node, uint64_t index, CommandId command, bool skipped) {

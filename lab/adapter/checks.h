@@ -25,9 +25,12 @@ enum class Rule {
   kLogMatching,
   kCommit,
   kSameCommands,
+  kProposedCommands,
+  kAppliedOnce,
   kNoAbort,
   kNoSnapshotLoop,
   kProgress,
+  kMajorityProgress,
 };
 
 struct RuleCheck {
@@ -86,6 +89,7 @@ class RuleChecker {
   // Call these two before `node.applied` changes.
   void OnApply(const ReportedNode& node, uint64_t index, CommandId command);
   void OnRestore(const ReportedNode& node, uint64_t index, const std::vector<CommandId>& commands);
+  void OnProposed(CommandId command) { proposed_.try_emplace(command); }
   void OnConfirmed(CommandId command) { confirmed_.insert(command); }
   void Report(Rule rule, std::string text, CommandId command = kNoCommand);
 
@@ -100,6 +104,7 @@ class RuleChecker {
   };
 
   void CheckApplied(const ReportedNode& node, uint64_t index, CommandId command, bool skipped);
+  void CheckProposedOnce(const ReportedNode& node, uint64_t index, CommandId command);
   std::vector<NodeId> HoldersOf(const ReportedNode& leader, uint64_t index) const;
   // Returns words such as "the confirmed write x=3".
   std::string NameOf(CommandId command) const;
@@ -112,6 +117,7 @@ class RuleChecker {
   std::vector<CommittedEntry> committed_;                           // from index 1
   std::vector<FirstSeen> applied_;                                  // from index 1
   std::map<std::pair<NodeId, uint64_t>, int> loaded_snapshots_;     // by node and index
+  std::map<CommandId, uint64_t> proposed_;                          // the index at which it was applied, or 0
   std::set<CommandId> confirmed_;
   std::optional<BrokenRule> broken_;
 };

@@ -48,6 +48,7 @@ void RunRecorder::OnCrash(size_t node) {
 }
 
 void RunRecorder::OnPropose(size_t node, CommandId command) {
+  checker_.OnProposed(command);
   const uint64_t number = writes_.size() + 1;
   const Fields call = {{field::kOp, number},
                        {field::kClient, static_cast<int>(number)},
@@ -300,8 +301,8 @@ LabResult RunRecorder::Finish() {
   LabResult result{.summary = {.acknowledged = confirmed_, .unknown = writes_.size() - confirmed_}};
   const std::optional<BrokenRule>& broken = checker_.broken();
   for (const auto& [rule, guarantee, missing] : ChecksFor(greeting_)) {
-    // Another violation ends the run before the check of progress has its turn.
-    if (!missing.empty() || (rule == Rule::kProgress && broken && broken->rule != rule)) continue;
+    // Another violation ends the run before the checks of progress have their turn.
+    if (!missing.empty() || (rule >= Rule::kProgress && broken && broken->rule < rule)) continue;
     Finding& finding = result.verdicts.emplace_back(LabVerdict{guarantee.name, guarantee.rule, {}}).finding;
     if (!broken || broken->rule != rule) continue;
     finding.text = finding.headline = broken->text;

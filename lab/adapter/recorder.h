@@ -28,7 +28,7 @@ class RunRecorder : public Trace {
   void OnPropose(size_t node, CommandId command);
   // Records all events of a reply except messages. An error continues the sentence "the adapter ...".
   absl::Status OnReports(const Reports& reports);
-  void OnNoProgress(const std::string& text) { checker_.Report(Rule::kProgress, text); }
+  void OnNoProgress(Rule rule, const std::string& text) { checker_.Report(rule, text); }
 
   // Returns the leader with the highest term.
   std::optional<size_t> leader() const;

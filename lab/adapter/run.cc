@@ -18,7 +18,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// The final phase, in election times after the end of the script.
+// The final phase, in election times after its start, or after the loss of the minority.
 constexpr int kTimeBetweenFinalWrites = 2;
 constexpr int kTimeToWatchSnapshots = 10;
 constexpr int kTimeToRecover = 30;
@@ -84,6 +84,14 @@ class ScriptRun {
     std::string last_message = {};  // its label and its time
   };
 
+  // The progress for which the final phase waits.
+  struct Awaited {
+    Rule rule = Rule::kProgress;
+    Duration since{};
+    CommandId after = kNoCommand;
+    std::vector<NodeId> nodes;  // those that have not yet applied a command greater than `after`
+  };
+
   bool IsOver() const { return over_ || !adapter_.ok() || recorder_.has_violation() || recorder_.full(); }
   // The adapter's clock has only microseconds.
   void At(Duration time, std::function<void()> task) {
@@ -114,7 +122,7 @@ class ScriptRun {
     Duration arrival = recorder_.now() + link.random.Between(election_ / 1000, election_ / 80);
     const bool late = link.random.Chance(10 * static_cast<uint64_t>(script_.late_percent));
     const Duration delay = link.random.Between(Duration(), script_.late_by);
-    if (late && !healed_) arrival += delay;
+    if (late && !healed_) last_late_arrival_ = std::max(last_late_arrival_, arrival += delay);
     if (adapter_.greeting().connections) arrival = link.last_arrival = std::max(arrival, link.last_arrival);
     if (healed_) link.last_message = absl::StrCat("\"", message.text, "\" at ", recorder_.now() / 1ms, " ms");
     const uint64_t number = ++sent_;
@@ -223,42 +231,74 @@ class ScriptRun {
 
   void HealEverything() {
     healed_ = true;
-    last_scripted_command_ = highest_command_;
+    AwaitNewWrite(Rule::kProgress);
     recorder_.Add(EventType::kClosing, {});
     CutLinks([](const Link&) { return false; });
     StartNodes();
     At(recorder_.now() + kTimeBetweenFinalWrites * election_, [this] { WriteUntilRecovered(); });
   }
 
+  void AwaitNewWrite(Rule rule) { awaited_ = {rule, recorder_.now(), highest_command_, ids_}; }
+
+  // Raft promises no progress while messages are late, or while an outside node can still disturb the majority. So each
+  // node of the minority is down or fully cut off.
+  void RemoveMinority() {
+    AwaitNewWrite(Rule::kMajorityProgress);
+    Random random(Mix64(experiment_.seed));
+    std::set<size_t> minority;
+    while (minority.size() < (ids_.size() - 1) / 2) minority.insert(random.Below(ids_.size()));
+    const bool crashes = adapter_.greeting().can_restart && random.Chance(500);
+    for (const size_t node : minority) {
+      std::erase(awaited_.nodes, ids_[node]);
+      if (crashes) {
+        Crash(node);
+      } else {
+        recorder_.Add(EventType::kFault,
+                      {{field::kWhat, absl::StrCat("the network cuts ", ids_[node], " off from the other nodes")}});
+        CutLinks([&](const Link& link) { return link.cut || (link.from == node) != (link.to == node); });
+      }
+    }
+  }
+
   void WriteUntilRecovered() {
-    const Duration elapsed = recorder_.now() - experiment_.duration;
+    At(recorder_.now() + kTimeBetweenFinalWrites * election_, [this] { WriteUntilRecovered(); });
+    if (awaited_.nodes.empty()) {
+      if (recorder_.now() <= last_late_arrival_) return;
+      RemoveMinority();
+    }
+    const Duration elapsed = recorder_.now() - awaited_.since;
     if (elapsed >= kTimeToRecover * election_) return ReportNoProgress(elapsed);
     // New writes can end a loop of snapshots, and would thereby hide it.
     const bool may_loop = recorder_.now() < last_restore_ + election_ && elapsed < kTimeToWatchSnapshots * election_;
     if (const auto leader = recorder_.leader(); leader && !may_loop) Propose(*leader, highest_command_ + 1);
-    At(recorder_.now() + kTimeBetweenFinalWrites * election_, [this] { WriteUntilRecovered(); });
   }
 
   void ReportNoProgress(Duration elapsed) {
-    std::vector<NodeId> stuck = ids_;
-    std::erase_if(stuck, [&](const NodeId& id) { return recovered_.contains(id); });
+    const std::vector<NodeId>& stuck = awaited_.nodes;
     std::string lead = recorder_.leader() ? "" : " There is no leader.";
     for (const Link& link : links_) {
       if (link.from != recorder_.leader() || ids_[link.to] != stuck.front() || link.last_message.empty()) continue;
       lead = absl::StrCat(" The last message of the leader ", ids_[link.from], " to ", ids_[link.to], " was ",
                           link.last_message, ".");
     }
-    recorder_.OnNoProgress(absl::StrCat(
-        JoinWithAnd(stuck), stuck.size() == 1 ? " has" : " have", " applied no new write in the ", elapsed / 1ms,
-        " ms since all faults ended.", lead,
-        " Check whether the library waits for a report from its adapter, such as the result of a snapshot."));
+    const char* since = awaited_.rule == Rule::kProgress
+                            ? "all faults ended."
+                            : "the last fault, although a majority of the nodes is running and connected.";
+    recorder_.OnNoProgress(
+        awaited_.rule,
+        absl::StrCat(
+            JoinWithAnd(stuck), stuck.size() == 1 ? " has" : " have", " applied no new write in the ", elapsed / 1ms,
+            " ms since ", since, lead,
+            " Check whether the library waits for a report from its adapter, such as the result of a snapshot."));
   }
 
   void NoteProgress(const Reports::Apply& apply) {
     if (apply.snapshot) last_restore_ = recorder_.now();
-    const CommandId latest = apply.snapshot && !apply.snapshot->empty() ? apply.snapshot->back() : apply.command;
-    if (healed_ && latest > last_scripted_command_ && latest <= highest_command_) recovered_.insert(ids_[apply.node]);
-    over_ = recovered_.size() == ids_.size();
+    const auto is_new = [&](CommandId command) { return command > awaited_.after; };
+    if (apply.snapshot ? std::ranges::any_of(*apply.snapshot, is_new) : is_new(apply.command)) {
+      std::erase(awaited_.nodes, ids_[apply.node]);
+    }
+    over_ = awaited_.rule == Rule::kMajorityProgress && awaited_.nodes.empty();
   }
 
   AdapterClient& adapter_;
@@ -273,9 +313,9 @@ class ScriptRun {
   std::set<uint64_t> in_flight_;
   uint64_t sent_ = 0;
   CommandId highest_command_ = kNoCommand;
-  CommandId last_scripted_command_ = kNoCommand;
   Duration last_restore_{};
-  std::set<NodeId> recovered_;
+  Duration last_late_arrival_{};
+  Awaited awaited_;
   bool healed_ = false;
   bool over_ = false;
 };

@@ -12,7 +12,9 @@ namespace raftly::foreign {
 
 enum class RunUntil {
   kEndOfScript,
-  kRecovered,  // After the script, the lab heals all faults, and waits until all nodes have applied a new write.
+  // After the script, the lab heals all faults, and waits until all nodes have applied a new write. It then takes a
+  // minority of the nodes away, and waits until the others have applied another write.
+  kRecovered,
 };
 
 // The run ends at its first violation. Returns nullopt if the adapter has failed; see AdapterClient::error().

@@ -32,6 +32,22 @@ class CommitsAlone(PlainRaft):
             self.commit_through(self.last_index())
 
 
+class DoublesWrites(PlainRaft):
+    def propose(self, command):
+        super().propose(command)
+        super().propose(command)
+
+
+class InventsCommands(PlainRaft):
+    def propose(self, command):
+        super().propose(command or 999)
+
+
+class NeedsAllNodes(PlainRaft):
+    def is_majority(self, count):
+        return count > len(self.peers) if self.role == "leader" else super().is_majority(count)
+
+
 class VotesTwice(PlainRaft):
     def on_request_vote(self, candidate, last):
         super().on_request_vote(candidate, last)
