@@ -24,7 +24,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr size_t kMaxErrorOutputBytes = size_t{64} << 10;
+constexpr size_t kMaxErrorOutputBytes = size_t{1} << 20;
 constexpr Duration kTimeToCleanUp = 500ms;
 constexpr Duration kMaxWait = 250ms;
 
@@ -79,6 +79,7 @@ absl::StatusOr<std::unique_ptr<ChildProcess>> ChildProcess::Start(std::vector<st
   for (int& end : theirs) CloseIfOpen(end);
   if (error != 0) return absl::UnavailableError(absl::StrCat("cannot start: ", command[0], ": ", std::strerror(error)));
   running_child = child->pid_ = pid;
+  child->started_ = SteadyNow();
   return child;
 }
 
@@ -113,6 +114,13 @@ const std::string& ChildProcess::LastErrorOutput() {
   return error_output_;
 }
 
+void ChildProcess::DiscardErrorOutput() {
+  ReadErrorOutput();
+  error_output_.clear();
+}
+
+Duration ChildProcess::Age() const { return SteadyNow() - started_; }
+
 absl::StatusOr<std::string> ChildProcess::ReadOutput() {
   while (time_left_ > Duration()) {
     if (!Await(output_)) continue;
@@ -134,7 +142,7 @@ bool ChildProcess::Await(int fd) {
 }
 
 void ChildProcess::ReadErrorOutput() {
-  char buffer[kMaxErrorOutputBytes];
+  char buffer[64 << 10];  // the capacity of a pipe
   const ssize_t size = errors_ < 0 ? -1 : read(errors_, buffer, sizeof buffer);
   if (size == 0) CloseIfOpen(errors_);
   if (size > 0) error_output_.append(buffer, buffer + size);

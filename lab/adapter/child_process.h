@@ -34,6 +34,9 @@ class ChildProcess {
   absl::StatusOr<std::string> ReadLine();
   // Returns the end of what the child has written to standard error.
   const std::string& LastErrorOutput();
+  void DiscardErrorOutput();
+  // Returns the real time since the child was started.
+  Duration Age() const;
 
  private:
   ChildProcess() = default;
@@ -47,6 +50,7 @@ class ChildProcess {
   std::string Reap();
 
   pid_t pid_ = 0;
+  Time started_;
   int input_ = -1;
   int output_ = -1;
   int errors_ = -1;

@@ -171,10 +171,12 @@ std::vector<std::string> LinesIn(const std::string& text) { return absl::StrSpli
 
 AdapterClient::AdapterClient(std::vector<std::string> command, Duration timeout)
     : command_(std::move(command)), timeout_(timeout) {
-  Start();
+  Restart();
 }
 
-void AdapterClient::Start() {
+void AdapterClient::Restart() {
+  time_of_earlier_processes_ = TimeUsed();
+  error_.clear();
   process_.reset();
   request_.clear();
   auto process = ChildProcess::Start(command_);
@@ -188,7 +190,7 @@ void AdapterClient::Start() {
 }
 
 void AdapterClient::PrepareRun() {
-  if (ok() && greeting_.one_run && !request_.empty()) Start();
+  if (ok() && !request_.empty()) greeting_.one_run ? Restart() : process_->DiscardErrorOutput();
   if (ok()) process_->SetTimeout(timeout_);
   events_ = 0;
 }
@@ -225,7 +227,7 @@ bool AdapterClient::Check(const absl::Status& status) {
 
 void AdapterClient::Fail(const std::string& what) {
   if (!ok()) return;
-  std::vector<std::string> errors = LinesIn(process_ ? process_->LastErrorOutput() : "");
+  std::vector<std::string> errors = LinesIn(ErrorOutputOfRun());
   // Go prints the reason for a crash before the stack, and Python after it.
   if (errors.size() > kMaxErrorLines) {
     *errors.erase(errors.begin() + kMaxErrorLines / 2, errors.end() - kMaxErrorLines / 2 - 1) = "...";

@@ -88,7 +88,7 @@ struct ReplyLimits {
   Duration latest;
 };
 
-// The first error is final: all later calls do nothing.
+// The first error is final: all later calls except Restart() do nothing.
 class AdapterClient {
  public:
   // Starts `command`, and reads its greeting. `timeout` limits the real time for the greeting, and for each run.
@@ -100,6 +100,12 @@ class AdapterClient {
   // Sends one request. Returns nullopt after an error.
   std::optional<Reports> Ask(std::string request, const ReplyLimits& limits);
   uint64_t events_of_run() const { return events_; }
+  // Returns the end of what the adapter has written to standard error in the latest run.
+  std::string ErrorOutputOfRun() { return process_ ? process_->LastErrorOutput() : ""; }
+  // Returns the real time for which the adapter's processes have run so far.
+  Duration TimeUsed() const { return time_of_earlier_processes_ + (process_ ? process_->Age() : Duration()); }
+  // Forgets any error, and replaces the process with a new one.
+  void Restart();
 
   // Records an error. `what` continues the sentence "the adapter ...".
   void Fail(const std::string& what);
@@ -108,13 +114,13 @@ class AdapterClient {
   const std::string& error() const { return error_; }
 
  private:
-  void Start();
   bool Check(const absl::Status& status);
   bool ReadReply();
 
   const std::vector<std::string> command_;
   const Duration timeout_;
   std::unique_ptr<ChildProcess> process_;
+  Duration time_of_earlier_processes_{};
   Greeting greeting_;
   std::string request_;
   std::string reply_;

@@ -41,9 +41,11 @@ Script VariationOf(Script script, Random& random) {
 
 class Reducer {
  public:
-  Reducer(AdapterClient& adapter, FailedRun failure, const OnProgress& on_progress)
+  Reducer(AdapterClient& adapter, FailedRun failure, const OnProgress& on_progress,
+          const std::function<bool()>& time_is_up)
       : adapter_(adapter),
         on_progress_(on_progress),
+        time_is_up_(time_is_up),
         checker_(failure.verdict().checker),
         // Runs are much shorter without the final phase, so only a violation in that phase keeps it.
         until_(failure.result.events.back().time < failure.script.experiment.duration ? RunUntil::kEndOfScript
@@ -82,9 +84,10 @@ class Reducer {
   }
 
   LabResult Try(Script script) {
-    if (script.experiment.nodes < kMinNodes) return {};
+    if (script.experiment.nodes < kMinNodes || time_is_up_()) return {};
     LabResult result = RunScript(adapter_, script, until_).value_or(LabResult());
-    if (FailedRun run{std::move(script), result}; result.has_violation() && run.verdict().checker == checker_) {
+    if (FailedRun run{std::move(script), result, adapter_.ErrorOutputOfRun()};
+        result.has_violation() && run.verdict().checker == checker_) {
       Take(std::move(run));
     }
     return result;
@@ -101,6 +104,7 @@ class Reducer {
 
   AdapterClient& adapter_;
   const OnProgress& on_progress_;
+  const std::function<bool()>& time_is_up_;
   const std::string checker_;
   const RunUntil until_;
   FailedRun latest_;
@@ -113,8 +117,9 @@ class Reducer {
 
 const LabVerdict& FailedRun::verdict() const { return *std::ranges::find_if_not(result.verdicts, &LabVerdict::holds); }
 
-FailedRun Reduce(AdapterClient& adapter, FailedRun failure, const OnProgress& on_progress) {
-  return Reducer(adapter, std::move(failure), on_progress).Run();
+FailedRun Reduce(AdapterClient& adapter, FailedRun failure, const OnProgress& on_progress,
+                 const std::function<bool()>& time_is_up) {
+  return Reducer(adapter, std::move(failure), on_progress, time_is_up).Run();
 }
 
 }  // namespace raftly::foreign

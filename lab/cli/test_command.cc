@@ -6,6 +6,7 @@
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
+#include <map>
 #include <optional>
 
 #include "absl/strings/str_cat.h"
@@ -36,10 +37,12 @@ usage: raftly-lab test [FLAG...] -- COMMAND [ARGUMENT...]
 Tests another Raft library with crashes, partitions and late messages. COMMAND
 starts its adapter; docs/other-libraries.md explains how to write one.
 
-  --seeds FIRST[-LAST]  run these seeds until one fails (default: 1-200)
-  --experiment FILE     repeat a run that an earlier test has saved
-  --pages DIRECTORY     where to save a failing run (default: raftly-pages)
-  --timeout SECONDS     the real time that one run may take (default: 60)
+  --seeds FIRST[-LAST]   run these seeds until one fails (default: 1-200)
+  --keep-going           run all seeds, and group the failures by kind
+  --experiment FILE      repeat a run that an earlier test has saved
+  --pages DIRECTORY      where to save a failing run (default: raftly-pages)
+  --timeout SECONDS      the real time that one run may take (default: 60)
+  --shrink-time SECONDS  how long to search for a shorter run (default: 60)
 
 exit code: 0 no violation, 1 violation found, 2 the adapter has failed, or bad
 usage
@@ -53,7 +56,9 @@ struct TestOptions {
   std::string experiment;
   std::string pages = "raftly-pages";
   Duration timeout = std::chrono::seconds(60);
+  Duration shrink_time = std::chrono::seconds(60);
   std::vector<std::string> command;
+  bool keep_going = false;
   bool help = false;
 };
 
@@ -73,10 +78,17 @@ absl::StatusOr<TestOptions> ParseTestOptions(const std::vector<std::string>& arg
     return out > Duration() ? absl::OkStatus()
                             : absl::InvalidArgumentError("--timeout must be from 1 to 65535 seconds");
   };
+  const auto set_shrink_time = [](const std::string&, const std::string& value, Duration& out) {
+    const std::optional<uint16_t> seconds = ParseNumber<uint16_t>(value);
+    out = std::chrono::seconds(seconds.value_or(0));
+    return seconds ? absl::OkStatus() : absl::InvalidArgumentError("--shrink-time must be from 0 to 65535 seconds");
+  };
   const FlagTable flags({{"seeds", ValueFlag(set_seeds, options.seeds)},
                          {"experiment", ValueFlag(set_text, options.experiment)},
                          {"pages", ValueFlag(set_text, options.pages)},
                          {"timeout", ValueFlag(set_seconds, options.timeout)},
+                         {"shrink-time", ValueFlag(set_shrink_time, options.shrink_time)},
+                         {"keep-going", SwitchFlag(options.keep_going)},
                          {"help", SwitchFlag(options.help)}});
   const auto separator = std::ranges::find(arguments, "--");
   const auto operands = flags.Parse({arguments.begin(), separator});
@@ -105,6 +117,21 @@ void ShowProgress(const std::string& task, double done = 0) {
   std::fprintf(stderr, "\r%s\x1b[K", task.empty() ? "" : bar.c_str());
 }
 
+// Returns words such as "3 seeds (4, 7, 9)".
+std::string SeedsText(const std::vector<uint64_t>& seeds) {
+  const auto end = seeds.begin() + std::min<std::ptrdiff_t>(std::ssize(seeds), 10);
+  return absl::StrCat(seeds.size(), seeds.size() == 1 ? " seed (" : " seeds (", absl::StrJoin(seeds.begin(), end, ", "),
+                      end == seeds.end() ? ")" : ", ...)");
+}
+
+Comparison ComparisonOf(const FailedRun& failure, const std::string& title = "") {
+  LabDocument document{.title = title, .checker = failure.verdict().checker, .experiment = failure.script.experiment};
+  for (const TraceEvent& event : failure.result.events) {
+    if (event.position == failure.verdict().finding.events.front()) document.focus = event.Get(field::kOp);
+  }
+  return CompareRuns(document, [&](const Experiment&, const OnProgress&) { return failure.result; });
+}
+
 class LibraryTest {
  public:
   explicit LibraryTest(const TestOptions& options) : options_(options), adapter_(options.command, options.timeout) {}
@@ -120,21 +147,60 @@ class LibraryTest {
     uint64_t writes = 0;
     for (uint64_t seed = seeds.first; seed <= seeds.last; ++seed) {
       ShowProgress(absl::StrCat("seed ", seed), static_cast<double>(seed - seeds.first) / static_cast<double>(count));
-      const Script script = GenerateScript(seed, adapter_.greeting());
-      const std::optional<LabResult> result = RunScript(adapter_, script);
-      if (!result) return Undecided(absl::StrCat("Seed ", seed, " is undecided: it has neither passed nor failed."));
-      if (result->has_violation()) return ExplainSeed(seed, {script, *result});
-      writes += result->summary.acknowledged;
+      writes += RunSeed(seed);
+      if (ExitCode() != kExitOk && !options_.keep_going) return ExitCode();
       // A log file gets a line now and then instead of the bar.
       if (const uint64_t done = seed - seeds.first + 1; isatty(STDERR_FILENO) == 0 && done % 100 == 0 && done < count) {
-        std::fputs(absl::StrCat(done, " of ", count, " seeds have passed.\n").c_str(), stderr);
+        std::fputs(absl::StrCat(done, " of ", count, " seeds have run.\n").c_str(), stderr);
       }
     }
     ShowProgress("");
+    if (ExitCode() != kExitOk) {
+      PrintFailuresByKind();
+      return ExitCode();
+    }
     Say(absl::StrCat("No violation in ", count, count == 1 ? " seed" : " seeds", ", with ", writes,
                      " confirmed writes. ", "This proves nothing: the seeds try only a few of all possible runs."));
     PrintOutput(Limitations());
     return kExitOk;
+  }
+
+  // Explains the first failure of each kind. Returns the number of confirmed writes.
+  uint64_t RunSeed(uint64_t seed) {
+    const Script script = GenerateScript(seed, greeting_);
+    if (!adapter_.ok()) adapter_.Restart();
+    const std::optional<LabResult> result = RunScript(adapter_, script);
+    if (!result) {
+      if (undecided_.empty())
+        Undecided(absl::StrCat("Seed ", seed, " is undecided: it has neither passed nor failed."));
+      undecided_.push_back(seed);
+      return 0;
+    }
+    if (result->has_violation()) {
+      FailedRun failure{script, *result, adapter_.ErrorOutputOfRun()};
+      std::vector<uint64_t>& seeds = violations_[failure.verdict().checker];
+      seeds.push_back(seed);
+      if (seeds.size() == 1) ExplainSeed(seed, std::move(failure));
+    }
+    return result->summary.acknowledged;
+  }
+
+  int ExitCode() const {
+    if (!violations_.empty()) return kExitViolation;
+    return undecided_.empty() ? kExitOk : kExitBadDocument;
+  }
+
+  void PrintFailuresByKind() const {
+    PrintOutput("\nThe failures by kind. The first seed of each kind is explained above.\n");
+    for (const auto& [rule, guarantee, missing] : ChecksFor(greeting_)) {
+      const auto found = violations_.find(guarantee.name);
+      if (found == violations_.end()) continue;
+      PrintOutput(Wrapped(
+          "  - ", absl::StrCat(SeedsText(found->second), " violated the guarantee that ", guarantee.rule, ".")));
+    }
+    if (!undecided_.empty()) {
+      PrintOutput(Wrapped("  - ", SeedsText(undecided_) + " remained undecided, because the adapter failed."));
+    }
   }
 
   int RunFile() {
@@ -148,56 +214,89 @@ class LibraryTest {
       return kExitOk;
     }
     const std::string name = std::filesystem::path(options_.experiment).stem();
-    Tell({*script, *result}, name, absl::StrCat("Why ", name, " fails"),
-         CommandWith("--experiment", options_.experiment));
+    const FailedRun failure{*script, *result, adapter_.ErrorOutputOfRun()};
+    Tell(failure);
+    PrintOutput(
+        SaveRun(failure, name, absl::StrCat("Why ", name, " fails"), CommandWith("--experiment", options_.experiment)));
     return kExitViolation;
   }
 
-  int ExplainSeed(uint64_t seed, FailedRun failure) {
+  void ExplainSeed(uint64_t seed, FailedRun failure) {
     ShowProgress("");
-    Say(absl::StrCat("Seed ", seed, " violates the guarantee that ", failure.verdict().rule,
-                     ". Searching for a shorter run ..."));
+    if (violations_.size() > 1 || !undecided_.empty()) PrintOutput("\n");
+    Say(absl::StrCat("Seed ", seed, " violates the guarantee that ", failure.verdict().rule, "."));
+    if (options_.shrink_time > Duration()) {
+      // The user may interrupt the search, and must not lose the failure.
+      Say(failure.verdict().finding.text);
+      PrintOutput(SaveSeed(seed, failure) + "\n");
+      failure = SearchShorterRun(std::move(failure));
+    }
+    Tell(failure);
+    PrintOutput(SaveSeed(seed, failure));
+    std::fflush(stdout);
+  }
+
+  FailedRun SearchShorterRun(FailedRun failure) {
+    Say(absl::StrCat("Searching for a shorter run, for up to ", options_.shrink_time / std::chrono::seconds(1),
+                     " s ..."));
+    const Duration deadline = adapter_.TimeUsed() + options_.shrink_time;
+    const auto time_is_up = [&] { return adapter_.TimeUsed() >= deadline; };
     const size_t actions = failure.script.experiment.actions.size();
     const std::optional<LabResult> again = RunScript(adapter_, failure.script);
     const bool differs = again && again->trace != failure.result.trace;
-    failure = Reduce(adapter_, std::move(failure), [](int percent) { ShowProgress("shrinking", percent / 100.0); });
+    const auto on_progress = [](int percent) { ShowProgress("shrinking", percent / 100.0); };
+    failure = Reduce(adapter_, std::move(failure), on_progress, time_is_up);
     ShowProgress("");
-    if (!adapter_.ok()) PrintOutput(absl::StrCat("\nThe search has ended early.\n", adapter_.error(), "\n"));
+    if (!adapter_.ok()) {
+      PrintOutput(absl::StrCat("\nThe search has ended early.\n", adapter_.error(), "\n"));
+    } else if (time_is_up()) {
+      Say("The search has used up its time. To allow more, use --shrink-time SECONDS.");
+    }
     Say(absl::StrCat("The shortest run found needs ", failure.script.experiment.actions.size(), " of the seed's ",
                      actions, " writes, faults and repairs.",
                      differs
                          ? " Two runs of the seed differ, so the library or its adapter is not "
                            "deterministic. The story tells a recorded run, which may take several attempts to repeat."
                          : ""));
-    const std::string name = absl::StrCat("seed-", seed);
-    Tell(failure, name, absl::StrCat("Why seed ", seed, " fails"), CommandWith("--seeds", absl::StrCat(seed)));
-    if (const auto path = Save(name + ".json", ToJson(failure.script).dump(1) + "\n")) {
-      PrintOutput(absl::StrCat("To repeat this run:\n  ", CommandWith("--experiment", *path, " \\\n    "), "\n"));
-    }
-    return kExitViolation;
+    return failure;
   }
 
-  // Prints the story, and saves it as a page.
-  void Tell(const FailedRun& failure, const std::string& name, const std::string& title, const std::string& replay) {
-    LabDocument document{.title = title, .checker = failure.verdict().checker, .experiment = failure.script.experiment};
-    for (const TraceEvent& event : failure.result.events) {
-      if (event.position == failure.verdict().finding.events.front()) document.focus = event.Get(field::kOp);
+  void Tell(const FailedRun& failure) const {
+    Comparison comparison = ComparisonOf(failure);
+    for (StoryStep& step : comparison.on.story.steps) {
+      if (!greeting_.reports_log) step.nodes.clear();
     }
-    Comparison comparison = CompareRuns(document, [&](const Experiment&, const OnProgress&) { return failure.result; });
+    PrintOutput(absl::StrCat(greeting_.reports_log ? "\n" : "", Show(comparison), Limitations(), "\n"));
+    Say(kAdapterMayBeWrong);
+  }
+
+  // Saves the page and the adapter's standard error. Returns the lines that tell the user where they are.
+  std::string SaveRun(const FailedRun& failure, const std::string& name, const std::string& title,
+                      const std::string& replay) const {
     std::vector<std::string> advice = {kAdapterMayBeWrong};
-    const bool has_logs = adapter_.greeting().reports_log;
-    if (!has_logs) advice.emplace_back("The adapter does not report logs, so this page shows them as empty.");
+    if (!greeting_.reports_log)
+      advice.emplace_back("The adapter does not report logs, so this page shows them as empty.");
     const nlohmann::ordered_json none = nlohmann::ordered_json::array();
     const std::string page = RenderPageFile(
-        comparison,
+        ComparisonOf(failure, title),
         {.report = {{"replay", replay}, {"states", {{"columns", none}, {"rows", none}}}, {"advice", advice}}});
-    for (StoryStep& step : comparison.on.story.steps) {
-      if (!has_logs) step.nodes.clear();
+    std::string text = "\n";
+    if (const auto path = Save(name + ".html", page)) absl::StrAppend(&text, "To watch this run, open ", *path, "\n");
+    if (const auto path = Save(name + ".log", failure.error_output); path && !failure.error_output.empty()) {
+      absl::StrAppend(&text, "The adapter's standard error is in ", *path, "\n");
     }
-    PrintOutput(absl::StrCat(has_logs ? "\n" : "", Show(comparison), Limitations(), "\n"));
-    Say(kAdapterMayBeWrong);
-    if (const auto path = Save(name + ".html", page))
-      PrintOutput(absl::StrCat("\nTo watch this run, open ", *path, "\n"));
+    return text;
+  }
+
+  // Like SaveRun(), and also saves the script.
+  std::string SaveSeed(uint64_t seed, const FailedRun& failure) const {
+    const std::string name = absl::StrCat("seed-", seed);
+    std::string text =
+        SaveRun(failure, name, absl::StrCat("Why seed ", seed, " fails"), CommandWith("--seeds", absl::StrCat(seed)));
+    if (const auto path = Save(name + ".json", ToJson(failure.script).dump(1) + "\n")) {
+      absl::StrAppend(&text, "To repeat this run:\n  ", CommandWith("--experiment", *path, " \\\n    "), "\n");
+    }
+    return text;
   }
 
   // Says what the adapter has kept the lab from testing.
@@ -246,6 +345,9 @@ class LibraryTest {
 
   const TestOptions& options_;
   foreign::AdapterClient adapter_;
+  const foreign::Greeting greeting_ = adapter_.greeting();   // stays valid if a restart of the adapter fails
+  std::map<std::string, std::vector<uint64_t>> violations_;  // the seeds, by the name of the check
+  std::vector<uint64_t> undecided_;
 };
 
 }  // namespace

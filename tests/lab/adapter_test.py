@@ -5,6 +5,7 @@ import os
 import pathlib
 import re
 import shlex
+import signal
 import subprocess
 import sys
 import tempfile
@@ -13,6 +14,8 @@ import unittest
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 LAB = pathlib.Path(os.environ.get("RAFTLY_BIN_DIR", ROOT / "bin")) / "raftly-lab"
 PLAIN_RAFT = [sys.executable, str(ROOT / "examples/adapters/plain_raft.py")]
+UNSHRUNK = "--shrink-time", "0"
+FULLY_SHRUNK = "--shrink-time", "65535"  # The result must not depend on the speed of the machine.
 GREETING = '{"protocol":1,"network":"messages","election_ms":300,"reports":["log"]}'
 
 
@@ -56,7 +59,8 @@ class LabTest(unittest.TestCase):
         return " ".join(self.output.split())
 
     def assert_fits_terminal(self):
-        self.assertLessEqual(max(map(len, self.output.partition("To repeat")[0].splitlines())), 80, self.output)
+        lines = [line for line in self.output.splitlines() if not line.startswith("    -- ")]  # the adapter's command
+        self.assertLessEqual(max(map(len, lines)), 80, self.output)
 
     def script(self, actions, duration_ms, **settings):
         """Returns the flags that run these actions on three nodes."""
@@ -95,7 +99,7 @@ class Violations(LabTest):
         }
         for bug, words in bugs.items():
             with self.subTest(bug):
-                output = self.lab(1, [*PLAIN_RAFT, "--bug", bug], "--seeds", "1-200")
+                output = self.lab(1, [*PLAIN_RAFT, "--bug", bug], "--seeds", "1-200", *FULLY_SHRUNK)
                 self.assertIn(words, output)
                 self.assertLessEqual(len(re.findall(r"^ +\d+ ms ", self.output, re.MULTILINE)), 12, self.output)
                 self.assertNotRegex(output, "waits for a majority|disk|harmless|not deterministic")
@@ -157,9 +161,38 @@ class Violations(LabTest):
         self.assertIn("cannot restart", self.lab(2, faulty("PlainRaft", can=["snapshots"]), "--experiment", script))
 
     def test_documented_story_is_the_real_one(self):
-        self.lab(1, [*PLAIN_RAFT, "--bug", "forget-vote"])
+        self.lab(1, [*PLAIN_RAFT, "--bug", "forget-vote"], *FULLY_SHRUNK)
         quoted = (ROOT / "docs/other-libraries.md").read_text().split("```text\n")[1].partition("```")[0]
         self.assertIn(quoted, self.output)
+
+
+class HelpAfterFailure(LabTest):
+    def test_failure_is_printed_and_saved_before_shrinking(self):
+        self.assertIn("in run 1", self.lab(-signal.SIGTERM, faulty("InterruptsShrinking")))
+        self.assertIn("in run 1", self.saved(".html").read_text())
+        self.lab(1, faulty("AbortsAtWrite"), "--experiment", self.saved(".json"))
+
+    def test_shrinking_starts_no_run_after_its_time(self):
+        output = self.lab(1, faulty("IsSlowToShrink"), "--shrink-time", "1")
+        self.assertIn("The search has used up its time", output)
+        self.assertNotIn("has exited", output)
+
+    def test_saved_standard_error_belongs_to_the_run_of_the_story(self):
+        output = self.lab(1, faulty("AbortsAtWrite"), *FULLY_SHRUNK)
+        run = re.search(r"Outcome: .*?in run (\d+)", output)[1]
+        self.assertEqual(self.saved(".log").read_text(), f"This is run {run}.\n")
+        self.assertIn(self.saved(".log").name, output)
+
+    def test_keep_going_explains_each_kind_once_and_lists_its_seeds(self):
+        output = self.lab(1, faulty("FailsInManyWays"), "--seeds", "1-6", "--keep-going", *UNSHRUNK)
+        self.assertEqual(re.findall(r"Seed (\d) ", output), ["1", "3", "5"])
+        self.assertIn("3 seeds (1, 2, 6) violated the guarantee that no node aborts.", output)
+        self.assertIn("1 seed (3) violated the guarantee that nodes apply only commands", output)
+        self.assertIn("1 seed (5) remained undecided", output)
+        self.assert_fits_terminal()
+
+    def test_keep_going_does_not_count_undecided_seeds_as_passed(self):
+        self.assertIn("2 seeds (1, 2) remained undecided", self.lab(2, replies("{"), "--seeds", "1-2", "--keep-going"))
 
 
 class MisbehavingAdapters(LabTest):

@@ -4,9 +4,12 @@ GREETING is a JSON object that replaces fields of the greeting.
 """
 
 import json
+import os
 import pathlib
 import random
+import signal
 import sys
+import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).parents[2] / "examples/adapters"))
 from lab_adapter import serve
@@ -149,6 +152,50 @@ class ForgetsVoteAndDiffers(PlainRaft):
 
     def send(self, peer, message, text):
         super().send(peer, message, str(random.SystemRandom().random()))
+
+
+class CountsRuns(PlainRaft):
+    run = 0
+
+    def __init__(self, cluster, name):
+        if not cluster.disks:
+            CountsRuns.run += 1
+            self.on_new_run()
+        super().__init__(cluster, name)
+
+    def on_new_run(self):
+        print(f"This is run {self.run}.", file=sys.stderr)
+
+
+class AbortsAtWrite(CountsRuns):
+    def propose(self, command):
+        assert command is None, f"in run {self.run}"
+        super().propose(command)
+
+
+class InterruptsShrinking(AbortsAtWrite):
+    def on_new_run(self):
+        if self.run == 2:
+            os.kill(os.getppid(), signal.SIGTERM)
+
+
+class IsSlowToShrink(AbortsAtWrite):
+    """Its second run takes at least a second, and it refuses a third run."""
+
+    def on_new_run(self):
+        if self.run == 3:
+            sys.exit(1)
+        time.sleep(self.run - 1)
+
+
+class FailsInManyWays(CountsRuns):
+    """The first two runs of a process abort, the third invents a command, the fourth passes, and the fifth exits."""
+
+    def propose(self, command):
+        assert self.run > 2
+        if self.run == 5:
+            sys.exit(1)
+        super().propose(999 if self.run == 3 else command)
 
 
 class NeedsOrderedConnections(PlainRaft):
