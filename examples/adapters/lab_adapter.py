@@ -81,7 +81,9 @@ class Cluster:
             case "crash":
                 self.nodes.pop(name).crash()
             case "deliver":
-                self.step(name, self.nodes[name].receive, *self.messages.pop(request["id"]))
+                self.step(name, self.nodes[name].receive, *self.messages[request["id"]])
+                if not request.get("keep"):
+                    del self.messages[request["id"]]
             case "lose":
                 del self.messages[request["id"]]
             case "link":

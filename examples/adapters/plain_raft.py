@@ -222,5 +222,5 @@ if __name__ == "__main__":
     parser = argparse.ArgumentParser(description="A plain Raft for `raftly-lab test`.")
     parser.add_argument("--bug", choices=BUGS, metavar="BUG", help="; ".join(map(": ".join, BUGS.items())))
     PlainRaft.bug = parser.parse_args().bug
-    serve(PlainRaft, tick_ms=20, network="messages", election_ms=300, can=["restart", "snapshots"],
+    serve(PlainRaft, tick_ms=20, network="messages", election_ms=300, can=["restart", "snapshots", "duplicates"],
           reports=["vote", "commit", "log"])

@@ -229,7 +229,8 @@ void RuleChecker::OnRestore(const ReportedNode& node, uint64_t index, const std:
                         ", although no node has reported to apply it at that place."),
            *found);
   }
-  if (++loaded_snapshots_[{node.id, index}] == kMaxLoadsOfOneSnapshot) {
+  // A correct leader repeats its snapshot for as long as the network loses the replies.
+  if (!has_one_way_cut_ && ++loaded_snapshots_[{node.id, index}] == kMaxLoadsOfOneSnapshot) {
     Report(Rule::kNoSnapshotLoop, absl::StrCat(what, " ", kMaxLoadsOfOneSnapshot, " times, and does not catch up."));
   }
 }

@@ -89,6 +89,7 @@ class RuleChecker {
   // Call these two before `node.applied` changes.
   void OnApply(const ReportedNode& node, uint64_t index, CommandId command);
   void OnRestore(const ReportedNode& node, uint64_t index, const std::vector<CommandId>& commands);
+  void OnOneWayCut(bool exists) { has_one_way_cut_ = exists; }
   void OnProposed(CommandId command) { proposed_.try_emplace(command); }
   void OnConfirmed(CommandId command) { confirmed_.insert(command); }
   void Report(Rule rule, std::string text, CommandId command = kNoCommand);
@@ -119,6 +120,7 @@ class RuleChecker {
   std::map<std::pair<NodeId, uint64_t>, int> loaded_snapshots_;     // by node and index
   std::map<CommandId, uint64_t> proposed_;                          // the index at which it was applied, or 0
   std::set<CommandId> confirmed_;
+  bool has_one_way_cut_ = false;
   std::optional<BrokenRule> broken_;
 };
 

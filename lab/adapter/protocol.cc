@@ -42,16 +42,20 @@ std::vector<bool> ReadChoices(const JsonObject& object, std::string_view field,
 
 Greeting ReadGreeting(const JsonObject& object) {
   if (object.Get<int>("protocol") != kProtocolVersion) object.Fail("protocol", "must be 1");
-  const std::vector<bool> can = ReadChoices(object, "can", {"restart", "snapshots"});
+  const std::vector<bool> can = ReadChoices(object, "can", {"restart", "snapshots", "duplicates"});
   const std::vector<bool> reports = ReadChoices(object, "reports", {"vote", "commit", "log"});
   const Greeting greeting{.connections = ReadChoice(object, "network", {"messages", "connections"}) == 1,
                           .election = 1ms * object.GetInRange<int>("election_ms", 100, 3000),
                           .one_run = object.Get<bool>("one_run", false),
                           .can_restart = can[0],
                           .can_snapshot = can[1],
+                          .can_duplicate = can[2],
                           .reports_vote = reports[0],
                           .reports_commit = reports[1],
                           .reports_log = reports[2]};
+  if (greeting.can_duplicate && greeting.connections) {
+    object.Fail("can", "may contain duplicates only if the network is \"messages\"");
+  }
   object.RejectUnknownFields();
   return greeting;
 }

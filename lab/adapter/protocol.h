@@ -28,6 +28,7 @@ struct Greeting {
   bool one_run = false;
   bool can_restart = false;
   bool can_snapshot = false;
+  bool can_duplicate = false;
   bool reports_vote = false;
   bool reports_commit = false;
   bool reports_log = false;

@@ -47,6 +47,14 @@ void RunRecorder::OnCrash(size_t node) {
   }
 }
 
+void RunRecorder::OnLinks(const std::vector<std::pair<NodeId, NodeId>>& cut) {
+  Add(EventType::kLinks, {{field::kCut, cut}});
+  const auto is_one_way = [&](const auto& link) {
+    return std::ranges::count(cut, std::pair(link.second, link.first)) == 0;
+  };
+  checker_.OnOneWayCut(std::ranges::any_of(cut, is_one_way));
+}
+
 void RunRecorder::OnPropose(size_t node, CommandId command) {
   checker_.OnProposed(command);
   const uint64_t number = writes_.size() + 1;

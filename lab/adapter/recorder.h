@@ -6,6 +6,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "chaos/trace/result.h"
@@ -25,6 +26,8 @@ class RunRecorder : public Trace {
 
   void OnStart(size_t node);
   void OnCrash(size_t node);
+  // `cut` lists all links that are cut now, each as its sender and its receiver.
+  void OnLinks(const std::vector<std::pair<NodeId, NodeId>>& cut);
   void OnPropose(size_t node, CommandId command);
   // Records all events of a reply except messages. An error continues the sentence "the adapter ...".
   absl::Status OnReports(const Reports& reports);

@@ -71,6 +71,7 @@ class Reducer {
   void RemoveParts() {
     if (Script simpler = latest_.script; std::exchange(simpler.snapshot_every, 0) > 0) Try(simpler);
     if (Script simpler = latest_.script; std::exchange(simpler.late_percent, 0) > 0) Try(simpler);
+    if (Script simpler = latest_.script; std::exchange(simpler.duplicate_percent, 0) > 0) Try(simpler);
     const auto run = [&](const Experiment& experiment, const OnProgress&) {
       if (experiment == latest_.script.experiment) return latest_.result;
       Script script = latest_.script;

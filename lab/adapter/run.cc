@@ -23,6 +23,13 @@ constexpr int kTimeBetweenFinalWrites = 2;
 constexpr int kTimeToWatchSnapshots = 10;
 constexpr int kTimeToRecover = 30;
 
+enum class Delivery { kOnTime, kLate, kDuplicate };
+
+std::vector<std::string> NodesNamedBy(const Action& action) {
+  if (action.what == Action::Type::kCut) return {action.from, action.to};
+  return action.node.empty() ? action.nodes : std::vector{action.node};
+}
+
 JsonFields RequestTo(const char* what) { return JsonFields().Text("do", what); }
 
 class ScriptRun {
@@ -53,6 +60,11 @@ class ScriptRun {
       recorder_.Add(EventType::kFault,
                     {{field::kWhat, absl::StrCat("the network delays ", script_.late_percent,
                                                  "% of all messages by up to ", script_.late_by / 1ms, " ms")}});
+    }
+    if (script_.duplicate_percent > 0) {
+      recorder_.Add(
+          EventType::kFault,
+          {{field::kWhat, absl::StrCat("the network duplicates ", script_.duplicate_percent, "% of all messages")}});
     }
     for (size_t i = 0; i < experiment_.actions.size(); ++i) At(experiment_.actions[i].at, [this, i] { Perform(i); });
     if (until == RunUntil::kRecovered) At(experiment_.duration, [this] { HealEverything(); });
@@ -115,29 +127,42 @@ class ScriptRun {
   // ---- Messages
 
   void Send(const Reports::Send& message) {
-    if (!in_flight_.insert(message.id).second) {
+    if (in_flight_.contains(message.id)) {
       return adapter_.Fail(absl::StrCat("has used the id ", message.id, " for two messages that are both in flight"));
     }
     Link& link = links_[message.from * ids_.size() + message.to];
     Duration arrival = recorder_.now() + link.random.Between(election_ / 1000, election_ / 80);
-    const bool late = link.random.Chance(10 * static_cast<uint64_t>(script_.late_percent));
+    const bool late = link.random.Chance(10 * static_cast<uint64_t>(script_.late_percent)) && !healed_;
     const Duration delay = link.random.Between(Duration(), script_.late_by);
-    if (late && !healed_) last_late_arrival_ = std::max(last_late_arrival_, arrival += delay);
+    if (late) arrival += delay;
     if (adapter_.greeting().connections) arrival = link.last_arrival = std::max(arrival, link.last_arrival);
     if (healed_) link.last_message = absl::StrCat("\"", message.text, "\" at ", recorder_.now() / 1ms, " ms");
+    Transmit(message, link, arrival, late ? Delivery::kLate : Delivery::kOnTime);
+    if (script_.duplicate_percent > 0 && !healed_ &&
+        link.random.Chance(10 * static_cast<uint64_t>(script_.duplicate_percent))) {
+      Transmit(message, link, arrival + link.random.Between(Duration(), script_.late_by), Delivery::kDuplicate);
+    }
+  }
+
+  // The trace shows each copy of a message as a message of its own.
+  void Transmit(const Reports::Send& message, const Link& link, Duration arrival, Delivery delivery) {
+    if (delivery != Delivery::kOnTime) last_late_arrival_ = std::max(last_late_arrival_, arrival);
+    ++in_flight_[message.id];
     const uint64_t number = ++sent_;
     recorder_.Add(EventType::kSent, {{field::kN, number},
                                      {field::kFrom, ids_[link.from]},
                                      {field::kTo, ids_[link.to]},
                                      {field::kKind, message.text}});
     At(arrival, [this, &link, number, id = message.id, was_open = IsOpen(link), connection = link.connection] {
-      in_flight_.erase(id);
+      const bool is_last_copy = --in_flight_[id] == 0;
+      if (is_last_copy) in_flight_.erase(id);
       if (was_open && IsOpen(link) && connection == link.connection) {
         recorder_.OnArrived(number);
-        return Ask(RequestTo("deliver").Number("id", id).Text("node", ids_[link.to]));
+        JsonFields request = RequestTo("deliver").Number("id", id).Text("node", ids_[link.to]);
+        return Ask(is_last_copy ? request : request.Bool("keep", true));
       }
       recorder_.OnLost(number, running_[link.to] ? SimObserver::Lost::kCut : SimObserver::Lost::kDown);
-      Ask(RequestTo("lose").Number("id", id));
+      if (is_last_copy) Ask(RequestTo("lose").Number("id", id));
     });
   }
 
@@ -167,7 +192,7 @@ class ScriptRun {
     const Action& action = experiment_.actions[number];
     std::set<size_t> targets;
     std::vector<NodeId> names;
-    for (const std::string& name : action.node.empty() ? action.nodes : std::vector{action.node}) {
+    for (const std::string& name : NodesNamedBy(action)) {
       const std::optional<size_t> node =
           name == "leader" ? recorder_.leader() : static_cast<size_t>(std::ranges::find(ids_, name) - ids_.begin());
       if (!node) return;
@@ -176,6 +201,7 @@ class ScriptRun {
     }
     const bool needs_process = action.what == Action::Type::kPut || action.what == Action::Type::kCrash;
     if (needs_process && !running_[*targets.begin()]) return;
+    if (action.what == Action::Type::kCut && names[0] == names[1]) return;
     if (action.what == Action::Type::kHeal && std::ranges::none_of(links_, &Link::cut)) return;
     recorder_.Add(EventType::kAction,
                   {{field::kAction, number}, {field::kDo, std::string(NameOf(action.what))}, {field::kNodes, names}});
@@ -188,6 +214,9 @@ class ScriptRun {
         return StartNodes();
       case Action::Type::kHeal:
         return CutLinks([](const Link&) { return false; });
+      case Action::Type::kCut:
+        return CutLinks(
+            [&](const Link& link) { return link.cut || (ids_[link.from] == names[0] && ids_[link.to] == names[1]); });
       default:
         return CutLinks(
             [&](const Link& link) { return link.cut || targets.contains(link.from) != targets.contains(link.to); });
@@ -223,7 +252,7 @@ class ScriptRun {
       link.cut = is_cut(link);
       if (link.cut) cut.emplace_back(ids_[link.from], ids_[link.to]);
     }
-    recorder_.Add(EventType::kLinks, {{field::kCut, cut}});
+    recorder_.OnLinks(cut);
     UpdateConnections();
   }
 
@@ -310,7 +339,7 @@ class ScriptRun {
   std::multimap<Duration, std::function<void()>> agenda_;  // Tasks at the same time keep their order.
   std::vector<bool> running_;
   std::vector<Link> links_;
-  std::set<uint64_t> in_flight_;
+  std::map<uint64_t, int> in_flight_;  // the number of copies, by id
   uint64_t sent_ = 0;
   CommandId highest_command_ = kNoCommand;
   Duration last_restore_{};

@@ -16,7 +16,8 @@ namespace {
 using namespace std::chrono_literals;
 using Type = Action::Type;
 
-// The first seeds use only three nodes, so that a frequent violation gets the simplest story.
+// The first seeds use only three nodes and the simplest situations, so that a frequent violation gets the simplest
+// story.
 constexpr uint64_t kSmallSeeds = 20;
 
 // All times in this class are in percent of the usual duration of an election.
@@ -24,7 +25,7 @@ class ScriptGenerator {
  public:
   ScriptGenerator(uint64_t seed, const Greeting& greeting) : greeting_(greeting), random_(Mix64(seed)) {
     experiment_.seed = seed;
-    experiment_.nodes = seed <= kSmallSeeds ? kMinNodes : OneOf({3, 3, 3, 5});
+    experiment_.nodes = seed <= kSmallSeeds ? kMinNodes : OneOf({3, 3, 3, 3, 4, 5});
     experiment_.timings.election_timeout = greeting.election;
     experiment_.timings.heartbeat = greeting.election / 10;
   }
@@ -42,6 +43,12 @@ class ScriptGenerator {
     std::vector<Type> faults;
     for (const Type fault : {Type::kIsolate, Type::kIsolate, Type::kPartition, Type::kCrash, Type::kCrash}) {
       if (random_.Chance(700) && (fault != Type::kCrash || greeting_.can_restart)) faults.push_back(fault);
+    }
+    if (experiment_.seed > kSmallSeeds) {
+      if (!greeting_.connections && random_.Chance(400)) faults.push_back(Type::kCut);
+      if (random_.Chance(250) && greeting_.can_duplicate) script.duplicate_percent = 10;
+      // A correct library applies a write twice if the network duplicates the message that forwards it to the leader.
+      writes_to_any_node_ = random_.Chance(400) && script.duplicate_percent == 0;
     }
     if (faults.empty()) faults = {Type::kIsolate};
     int time = 250;
@@ -62,7 +69,7 @@ class ScriptGenerator {
   void AddWrites(int time) {
     const Duration pause = TimeOf(1) / OneOf({1, 5});
     for (int i = 0, count = OneOf({0, 1, 2, 5}); i < count; ++i) {
-      Action& put = Add(time, Type::kPut, "leader");
+      Action& put = Add(time, Type::kPut, writes_to_any_node_ && random_.Chance(500) ? AnyNode() : "leader");
       put.at += i * pause;
       put.key = "x";
       put.value = absl::StrCat(++writes_);
@@ -82,10 +89,23 @@ class ScriptGenerator {
 
   void AddCut(int time, Type fault) {
     Add(time, Type::kHeal);
+    if (fault == Type::kCut) return AddOneWayCuts(time);
     Action& cut = Add(time, fault, fault == Type::kIsolate ? Victim() : "");
     while (fault == Type::kPartition && std::ssize(cut.nodes) < experiment_.nodes / 2) {
       const NodeId node = AnyNode();
       if (std::ranges::count(cut.nodes, node) == 0) cut.nodes.push_back(node);
+    }
+  }
+
+  // Cuts most links from one node, or most links to it.
+  void AddOneWayCuts(int time) {
+    const std::string victim = Victim();
+    const bool outgoing = random_.Chance(500);
+    for (const NodeId& peer : IdsOf(experiment_)) {
+      if (peer == victim || random_.Chance(200)) continue;
+      Action& cut = Add(time, Type::kCut);
+      cut.from = outgoing ? victim : peer;
+      cut.to = outgoing ? peer : victim;
     }
   }
 
@@ -105,6 +125,7 @@ class ScriptGenerator {
   Random random_;
   Experiment experiment_;
   CommandId writes_ = 0;
+  bool writes_to_any_node_ = false;
 };
 
 // Returns why the adapter cannot run `action`, or "" if it can.
@@ -119,6 +140,8 @@ std::string ObstacleTo(Action action, const Greeting& greeting, std::set<Command
     }
     case Type::kCrash:
       return greeting.can_restart ? "" : "the adapter cannot restart nodes";
+    case Type::kCut:
+      return greeting.connections ? "a connection cannot break in only one direction" : "";
     case Type::kHeal:
     case Type::kStart:
       return action.node.empty() ? "" : "it must not name a node";
@@ -126,7 +149,7 @@ std::string ObstacleTo(Action action, const Greeting& greeting, std::set<Command
     case Type::kPartition:
       return "";
     default:
-      return "only put, isolate, partition, heal, crash and start work with an adapter";
+      return "only put, isolate, partition, cut, heal, crash and start work with an adapter";
   }
 }
 
@@ -156,6 +179,7 @@ absl::StatusOr<Script> ParseScript(std::string_view text, const Greeting& greeti
   const Script script{.snapshot_every = object.GetInRange<uint64_t>("snapshot_every", 0, kMaxReportedIndex),
                       .late_percent = object.GetInRange<int>("late_percent", 0, 100),
                       .late_by = 1ms * object.GetInRange<int64_t>("late_ms", 0, kMaxExperimentDuration / 1ms),
+                      .duplicate_percent = object.GetInRange<int>("duplicate_percent", 0, 100, 0),
                       .experiment = ReadExperiment(object.Get<JsonObject>("experiment"))};
   object.RejectUnknownFields();
   if (script.snapshot_every > 0 && !greeting.can_snapshot) {
@@ -163,6 +187,15 @@ absl::StatusOr<Script> ParseScript(std::string_view text, const Greeting& greeti
   }
   if (script.late_percent > 0 && greeting.connections) {
     object.Fail("late_percent", "must be 0, because the adapter's messages keep their order");
+  }
+  if (script.duplicate_percent > 0 && !greeting.can_duplicate) {
+    object.Fail("duplicate_percent", "must be 0, because the adapter cannot duplicate messages");
+  }
+  const auto may_be_forwarded = [](const Action& action) {
+    return action.what == Type::kPut && action.node != "leader";
+  };
+  if (script.duplicate_percent > 0 && std::ranges::any_of(script.experiment.actions, may_be_forwarded)) {
+    object.Fail("duplicate_percent", "must be 0, unless all writes go to \"leader\"");
   }
   if (document.ok()) CheckExperiment(object, script.experiment, greeting);
   if (!document.ok()) return document.status();
@@ -173,6 +206,7 @@ nlohmann::ordered_json ToJson(const Script& script) {
   return {{"snapshot_every", script.snapshot_every},
           {"late_percent", script.late_percent},
           {"late_ms", script.late_by / 1ms},
+          {"duplicate_percent", script.duplicate_percent},
           {"experiment", ToJson(script.experiment)}};
 }
 

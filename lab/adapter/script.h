@@ -21,7 +21,10 @@ struct Script {
   // This share of the messages arrives up to `late_by` late, and is overtaken by others.
   int late_percent = 0;
   Duration late_by{};
-  // Uses only `nodes`, `seed`, `duration`, `timings` and the actions put, isolate, partition, heal, crash and start.
+  // This share of the messages arrives a second time, up to `late_by` after the first.
+  int duplicate_percent = 0;
+  // Uses only `nodes`, `seed`, `duration`, `timings` and the actions put, isolate, partition, cut, heal, crash and
+  // start.
   Experiment experiment;
 };
 

@@ -311,6 +311,8 @@ class LibraryTest {
     std::vector<std::string> untested;
     if (!greeting.can_restart) untested.emplace_back("crashes");
     if (!greeting.can_snapshot) untested.emplace_back("snapshots");
+    if (!greeting.can_duplicate) untested.emplace_back("duplicated messages");
+    if (greeting.connections) untested.emplace_back("links that are cut in one direction");
     if (greeting.connections) untested.emplace_back("messages that overtake others");
     return untested.empty() ? text
                             : text + Wrapped("", absl::StrCat("The adapter excludes ", JoinWithAnd(untested), "."));

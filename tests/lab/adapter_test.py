@@ -142,8 +142,9 @@ class Violations(LabTest):
         self.assertEqual(re.findall(r"\(needs (.*?)\)", output), ["vote", "log", "vote", "log", "log", "commit and log"])
 
     def test_lab_injects_only_the_faults_that_the_adapter_allows(self):
-        output = self.lab(0, faulty("NeedsOrderedConnections", network="connections", can=[]), "--seeds", "1-5")
-        self.assertIn("The adapter excludes crashes, snapshots and messages that overtake others.", output)
+        output = self.lab(0, faulty("NeedsOrderedConnections", network="connections", can=[]), "--seeds", "18-27")
+        self.assertIn("The adapter excludes crashes, snapshots, duplicated messages, links that are cut in one "
+                      "direction and messages that overtake others.", output)
 
     def test_runs_that_differ_are_reported_and_still_told(self):
         output = self.lab(1, faulty("ForgetsVoteAndDiffers"))
@@ -195,6 +196,46 @@ class HelpAfterFailure(LabTest):
         self.assertIn("2 seeds (1, 2) remained undecided", self.lab(2, replies("{"), "--seeds", "1-2", "--keep-going"))
 
 
+class Situations(LabTest):
+    def generated_scripts(self, **greeting):
+        """Returns each script's share of duplicates, and its actions."""
+        for seed in range(21, 41):
+            self.lab(1, faulty("AbortsAtOnce", **greeting), "--seeds", str(seed), *UNSHRUNK)
+            script = json.loads((self.directory / f"raftly-pages/seed-{seed}.json").read_text())
+            yield script["duplicate_percent"], script["experiment"]["actions"]
+
+    def test_defects_that_need_a_rarer_situation_are_found(self):
+        defects = {
+            "HalfIsMajority": "a leader has the votes of a majority",
+            "FollowerAppends": "Raft compares only indexes and terms",
+            "AbortsOnDuplicate": "received twice",
+        }
+        for defect, words in defects.items():
+            with self.subTest(defect):
+                self.assertIn(words, self.lab(1, faulty(defect, can=["duplicates"]), "--seeds", "21-80", *UNSHRUNK))
+
+    def test_only_adapters_that_allow_it_get_one_way_cuts_and_duplicates(self):
+        for network in ("messages", "connections"):
+            duplicates, actions = zip(*self.generated_scripts(network=network))
+            self.assertFalse(any(duplicates))
+            self.assertEqual(any(action["do"] == "cut" for action in sum(actions, [])), network == "messages")
+
+    def test_runs_with_duplicates_send_writes_only_to_the_leader(self):
+        actions = sum((actions for duplicates, actions in self.generated_scripts(can=["duplicates"]) if duplicates), [])
+        self.assertEqual({action["node"] for action in actions if action["do"] == "put"}, {"leader"})
+
+    def test_script_with_an_unfair_situation_is_rejected(self):
+        script = self.script([put(600, 1, "n2")], 700, duplicate_percent=10)
+        self.assertIn("unless all writes go to", self.lab(2, PLAIN_RAFT, *script))
+        self.assertIn("cannot duplicate", self.lab(2, faulty("PlainRaft"), *script))
+        script = self.script([{"at_ms": 600, "do": "cut", "from": "n1", "to": "n2"}], 700)
+        self.assertIn("only one direction", self.lab(2, faulty("PlainRaft", network="connections"), *script))
+
+    def test_snapshot_that_is_repeated_because_replies_are_lost_is_no_violation(self):
+        actions = [{"at_ms": 600, "do": "cut", "from": "n2", "to": "n1"}, *(put(700 + i, i) for i in range(1, 6))]
+        self.lab(0, faulty("ReloadsSnapshot"), *self.script(actions, 12000))
+
+
 class MisbehavingAdapters(LabTest):
     def assert_undecided(self, command, words, *flags):
         with self.subTest(words):
@@ -231,7 +272,10 @@ class MisbehavingAdapters(LabTest):
     def test_invalid_greeting_is_reported_with_its_field(self):
         self.assert_undecided(shell("echo Starting up"), "Other output must go to standard error")
         self.assert_undecided(shell("echo '{\"protocol\":2}'"), 'field "protocol" must be 1')
-        self.assert_undecided(faulty("PlainRaft", can=["fly"]), 'field "can" may contain only restart and snapshots')
+        self.assert_undecided(faulty("PlainRaft", can=["fly"]),
+                              'field "can" may contain only restart, snapshots and duplicates')
+        self.assert_undecided(faulty("PlainRaft", network="connections", can=["duplicates"]),
+                              'duplicates only if the network is "messages"')
 
     def test_invalid_reply_is_reported_with_its_field(self):
         send = {"e": "send", "id": 1, "from": "n1", "to": "n2"}

@@ -51,6 +51,48 @@ class NeedsAllNodes(PlainRaft):
         return count > len(self.peers) if self.role == "leader" else super().is_majority(count)
 
 
+class HalfIsMajority(PlainRaft):
+    def is_majority(self, count):
+        return 2 * count >= len(self.peers) + 1
+
+
+class FollowerAppends(PlainRaft):
+    def propose(self, command):
+        super().propose(command)
+        if self.role != "leader":
+            self.stored.entries.append((self.stored.term, command))
+
+
+class AbortsOnDuplicate(PlainRaft):
+    def send(self, peer, message, text):
+        super().send(peer, (self.cluster.sent, message), text)
+
+    def receive(self, sender, message):
+        assert message[0] not in self.disk, "received twice"
+        self.disk[message[0]] = True
+        super().receive(sender, message[1])
+
+
+class ReloadsSnapshot(PlainRaft):
+    """Is correct. It loads a snapshot again if the leader repeats it. Only n1 starts elections."""
+
+    def on_snapshot(self, leader, snapshot):
+        if snapshot[0] == self.commit == self.base():
+            self.load_snapshot()
+        super().on_snapshot(leader, snapshot)
+
+    def campaign(self):
+        if self.name == "n1":
+            super().campaign()
+
+
+class AbortsAtOnce(PlainRaft):
+    """Makes each seed fail at once, so that the lab saves its script."""
+
+    def tick(self):
+        raise ValueError()
+
+
 class VotesTwice(PlainRaft):
     def on_request_vote(self, candidate, last):
         super().on_request_vote(candidate, last)

@@ -20,7 +20,7 @@ import (
 )
 
 const greeting = `{"protocol":1,"network":"messages","election_ms":700,` +
-	`"can":["restart","snapshots"],"reports":["vote","commit","log"]}`
+	`"can":["restart","snapshots","duplicates"],"reports":["vote","commit","log"]}`
 const tickUs = 50_000
 
 var forgetVote = flag.Bool("forget-vote", false, "plant a bug in the adapter: do not store the vote")
@@ -85,7 +85,9 @@ func (c *cluster) handle(request lab.Request) {
 	case "deliver":
 		message := &pb.Message{}
 		lab.Must(proto.Unmarshal(c.messages[request.ID], message))
-		delete(c.messages, request.ID)
+		if !request.Keep {
+			delete(c.messages, request.ID)
+		}
 		c.step(c.nodes[i], func() { c.nodes[i].raft.Step(message) })
 	case "lose":
 		delete(c.messages, request.ID)

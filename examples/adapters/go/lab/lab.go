@@ -18,6 +18,7 @@ type Request struct {
 	SnapshotEvery uint64 `json:"snapshot_every"`
 	Node          string
 	ID            int
+	Keep          bool
 	Command       uint64
 	UntilUs       int64 `json:"until_us"`
 }
