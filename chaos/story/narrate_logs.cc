@@ -189,6 +189,14 @@ void NarrateInstalledSnapshot(Narration& narration, const TraceEvent& event) {
   if (repetitions > 1) step.text.Add("The leader sends the snapshot again and again.");
 }
 
+void NarrateOwnSnapshot(Narration& narration, const TraceEvent& event) {
+  const std::string rest = absl::StrCat(" at index ", event.Get(field::kIndex), ".");
+  DraftStep& step = narration.Continue("restart", event);
+  step.pinned = true;
+  step.text.Add(event.Get(field::kNode), "$ loads its own snapshot, which ends" + rest,
+                "$ load their own snapshots, which end" + rest);
+}
+
 }  // namespace
 
 void NarrateLogs(Narration& narration, const TraceEvent& event) {
@@ -206,6 +214,8 @@ void NarrateLogs(Narration& narration, const TraceEvent& event) {
     NarrateTakenSnapshot(narration, event);
   } else if (event.type == EventType::kSnapshot && event.Get(field::kWhat) == "installed") {
     NarrateInstalledSnapshot(narration, event);
+  } else if (event.type == EventType::kSnapshot && event.Get(field::kWhat) == "own") {
+    NarrateOwnSnapshot(narration, event);
   }
 }
 

@@ -134,6 +134,45 @@ Drafts ShortenTo(Drafts steps, const std::vector<size_t>& evidence, size_t limit
   return LimitLength(FoldRepetitions(steps), evidence, limit);
 }
 
+void DescribeLateMessage(Paragraph& text, const TraceEvent& arrival, bool meanwhile) {
+  const auto sent_ms = static_cast<int64_t>(arrival.Get(field::kMs));
+  const std::string message =
+      absl::StrCat(arrival.Get(field::kWhat) == "duplicate" ? "a duplicate of \"" : "\"", arrival.Get(field::kKind),
+                   "\" from ", arrival.Get(field::kFrom), " (sent at ", sent_ms, " ms)");
+  const std::string receiver = absl::StrCat(meanwhile ? "Meanwhile, " : "", arrival.Get(field::kTo));
+  text.Add(message, receiver + " acts on a late message: $.", receiver + " acts on late messages: $.");
+}
+
+// Tells each late message in the step that it causes, or during which it arrives. The other late messages between two
+// steps share one new step.
+Drafts WithLateMessages(Drafts steps, const TraceEvents& events) {
+  Drafts told;
+  auto event = events.begin();
+  for (DraftStep& step : steps) {
+    DraftStep between;
+    Paragraph cause;
+    for (; event != events.end() && event->position < step.events.front(); ++event) {
+      if (event->type != EventType::kArrived) continue;
+      if (event->time == step.time) {
+        DescribeLateMessage(cause, *event, false);
+      } else if (!told.empty() && event->time <= told.back().until) {
+        DescribeLateMessage(told.back().text, *event, true);
+      } else {
+        if (between.events.empty()) between.time = event->time;
+        between.Include(*event);
+        DescribeLateMessage(between.text, *event, false);
+      }
+    }
+    between.kind = "fault";
+    between.tally = {"late messages arrive", "late messages arrive $ times"};
+    if (!between.events.empty()) told.push_back(std::move(between));
+    cause.Add(step.text.text());
+    step.text = std::move(cause);
+    told.push_back(std::move(step));
+  }
+  return told;
+}
+
 }  // namespace
 
 size_t StepOfEvent(const Drafts& steps, size_t position) {
@@ -174,7 +213,8 @@ Drafts ShortenForeignRun(Drafts steps, const TraceEvents& events, const Finding&
     step.pinned = step.pinned || ContainsAny(step, finding.events);
     routine.push_back(step.kind == "client" && !step.pinned && !IsDamaging(step));
   }
-  return LimitLength(FoldRepetitions(Fold(steps, routine, "Clients write")), finding.events, kMaxStorySteps);
+  steps = WithLateMessages(FoldRepetitions(Fold(steps, routine, "Clients write")), events);
+  return LimitLength(steps, finding.events, kMaxStorySteps);
 }
 
 Drafts ShortenRandomRun(Drafts steps, const Experiment& experiment, const TraceEvents& events, const Finding& finding) {

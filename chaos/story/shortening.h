@@ -17,7 +17,7 @@ Drafts Shorten(Drafts steps, const Finding& finding);
 // with the violation.
 Drafts ShortenRandomRun(Drafts steps, const Experiment& experiment, const TraceEvents& events, const Finding& finding);
 // Like Shorten(), for a run of another library. Keeps the final phase, in which such a run may well fail, sums up
-// bursts of writes, and ends with the violation.
+// bursts of writes, adds the late messages that have changed a node, and ends with the violation.
 Drafts ShortenForeignRun(Drafts steps, const TraceEvents& events, const Finding& finding);
 // Removes the steps after the last evidence of `finding`, and adds a step with the finding's headline. Does nothing if
 // the finding has no evidence.

@@ -75,8 +75,8 @@ size_t Trace::Add(EventType type, const Fields& fields) {
   if (full_) return size_;
   if (size_ > 0) events_.append(",\n");
   events_.append(line);
-  const bool routine_message =
-      type == EventType::kArrived || type == EventType::kLost || (type == EventType::kSent && !fields.Has(field::kWhy));
+  const bool routine_message = (type == EventType::kArrived && !fields.Has(field::kWhat)) || type == EventType::kLost ||
+                               (type == EventType::kSent && !fields.Has(field::kWhy));
   if (!routine_message && type != EventType::kApply && type != EventType::kCore) {
     notable_events_.push_back({fields, size_, now, type});
   }

@@ -89,7 +89,7 @@ std::vector<EventSchema> ListSchemas() {
       {EventType::kRecovered, "recovered", {kNode, kTerm, kVotedFor, kBase, kEntries, kTornBytes}},
       {EventType::kSent, "sent", {kN, kFrom, kTo, kAnswers, kKind, kLeadershipTransfer, kTerm, kLast, kPrev, kEntries,
         kCommit, kOffset, kBytes, kSize, kFirst, kProof, kCommands, kConflict, kWhy, kDown, kRejection}},
-      {EventType::kArrived, "arrived", {kN}},
+      {EventType::kArrived, "arrived", {kN, kWhat, kFrom, kTo, kKind, kMs}},
       {EventType::kLost, "lost", {kN, kWhy}},
       {EventType::kRole, "role", {kNode, kRole, kTerm, kWhy, kReason}},
       {EventType::kTerm, "term", {kNode, kTerm}},

@@ -80,6 +80,7 @@ std::optional<size_t> RunRecorder::leader() const {
 // The events of a reply happen together, and an adapter may list them in any order. So this function first brings all
 // logs up to date, and then records the changes in the order in which Raft makes them.
 absl::Status RunRecorder::OnReports(const Reports& reports) {
+  if (const auto copy = std::exchange(arriving_, std::nullopt)) RecordArrival(*copy, reports);
   std::vector<Changes> changes(nodes_.size());
   for (const Reports::Log& log : reports.logs) {
     ReplaceLog(log);
@@ -87,6 +88,7 @@ absl::Status RunRecorder::OnReports(const Reports& reports) {
   }
   for (const Reports::Apply& apply : reports.applies) CheckApply(apply, changes[apply.node]);
   for (const Reports::Abort& abort : reports.aborts) {
+    for (const uint64_t index : changes[abort.node].installed) RecordSnapshot(nodes_[abort.node], "installed", index);
     checker_.Report(Rule::kNoAbort, absl::StrCat(nodes_[abort.node].id, " aborts: ", abort.text));
   }
   // A node that aborts may not have reported all its changes.
@@ -105,6 +107,39 @@ absl::Status RunRecorder::OnReports(const Reports& reports) {
   for (size_t node = 0; node < nodes_.size(); ++node) RecordCommit(node, changes[node]);
   for (const Reports::Apply& apply : reports.applies) RecordApply(apply);
   return absl::OkStatus();
+}
+
+// An adapter may repeat a state or a log that has not changed.
+bool RunRecorder::ChangesAnyNode(const Reports& reports) const {
+  const auto is_new_state = [&](const Reports::State& state) {
+    const ReportedNode& node = nodes_[state.node];
+    return state.term != node.term || state.role != histories_[state.node].reported_role ||
+           state.commit != node.commit || (greeting_.reports_vote && state.vote != node.vote);
+  };
+  const auto is_new_log = [&](const Reports::Log& log) {
+    const WholeLog& known = nodes_[log.node].log;
+    return known.size() != log.from - 1 + log.entries.size() ||
+           !std::equal(log.entries.rbegin(), log.entries.rend(), known.rbegin());
+  };
+  return !reports.applies.empty() || !reports.aborts.empty() || std::ranges::any_of(reports.states, is_new_state) ||
+         std::ranges::any_of(reports.logs, is_new_log);
+}
+
+void RunRecorder::RecordArrival(const Transmission& copy, const Reports& reports) {
+  if (copy.delivery == Delivery::kOnTime || !ChangesAnyNode(reports)) return OnArrived(copy.number);
+  Add(EventType::kArrived, {{field::kN, copy.number},
+                            {field::kWhat, copy.delivery == Delivery::kLate ? "late" : "duplicate"},
+                            {field::kFrom, nodes_[copy.message.from].id},
+                            {field::kTo, nodes_[copy.message.to].id},
+                            {field::kKind, copy.message.text},
+                            {field::kMs, std::chrono::duration<double, std::milli>(copy.sent_at).count()}});
+}
+
+void RunRecorder::RecordSnapshot(const ReportedNode& node, const char* what, uint64_t index) {
+  Add(EventType::kSnapshot, {{field::kNode, node.id},
+                             {field::kWhat, what},
+                             {field::kIndex, index},
+                             {field::kTerm, node.At(index).value_or(ReportedEntry()).term}});
 }
 
 // A check would pass without looking at anything if the adapter announced a report and never sent it.
@@ -141,6 +176,8 @@ void RunRecorder::CheckApply(const Reports::Apply& apply, Changes& changes) {
     checker_.OnRestore(node, apply.index, *apply.snapshot);
     const bool is_own = starting_ == apply.node || (node.applied == 0 && apply.index <= highest);
     if (!is_own) changes.installed.push_back(apply.index);
+    // Some libraries begin with a made-up snapshot that holds only the members.
+    if (is_own && now() > Duration()) RecordSnapshot(node, "own", apply.index);
     node.snapshot = apply.index;
     changes.log = greeting_.reports_log;
   } else {
@@ -209,6 +246,7 @@ void RunRecorder::RecordRecovery(const Reports::State& state) {
 
 void RunRecorder::RecordState(const Reports::State& state, Changes& changes) {
   ReportedNode& node = nodes_[state.node];
+  histories_[state.node].reported_role = state.role;
   const bool new_term = std::exchange(node.term, state.term) != state.term;
   if (new_term) {
     node.vote.clear();
@@ -240,12 +278,7 @@ void RunRecorder::RecordState(const Reports::State& state, Changes& changes) {
 
 void RunRecorder::RecordLog(size_t index_of_node, const Changes& changes) {
   const ReportedNode& node = nodes_[index_of_node];
-  for (const uint64_t index : changes.installed) {
-    Add(EventType::kSnapshot, {{field::kNode, node.id},
-                               {field::kWhat, "installed"},
-                               {field::kIndex, index},
-                               {field::kTerm, node.At(index).value_or(ReportedEntry()).term}});
-  }
+  for (const uint64_t index : changes.installed) RecordSnapshot(node, "installed", index);
   if (node.role == Role::kLeader && (changes.log || changes.elected)) leader_logs_[node.term] = node.log;
   if (!changes.log) return;
   WholeLog& traced = histories_[index_of_node].traced_log;

@@ -15,6 +15,16 @@
 
 namespace raftly::foreign {
 
+enum class Delivery { kOnTime, kLate, kDuplicate };
+
+// One copy of a message on its way.
+struct Transmission {
+  uint64_t number;  // in the trace
+  Reports::Send message;
+  Duration sent_at;
+  Delivery delivery;
+};
+
 class RunRecorder : public Trace {
  public:
   // Both arguments must outlive the recorder.
@@ -29,6 +39,8 @@ class RunRecorder : public Trace {
   // `cut` lists all links that are cut now, each as its sender and its receiver.
   void OnLinks(const std::vector<std::pair<NodeId, NodeId>>& cut);
   void OnPropose(size_t node, CommandId command);
+  // The next call of OnReports() must bring the reply to this delivery.
+  void OnDeliver(const Transmission& copy) { arriving_ = copy; }
   // Records all events of a reply except messages. An error continues the sentence "the adapter ...".
   absl::Status OnReports(const Reports& reports);
   void OnNoProgress(Rule rule, const std::string& text) { checker_.Report(rule, text); }
@@ -42,6 +54,7 @@ class RunRecorder : public Trace {
   // The state of a node that only the recorder needs, and the checks do not.
   struct History {
     uint64_t reported_from = 1;  // `from` of the last "log" event
+    Role reported_role = Role::kFollower;
     uint64_t highest_applied = 0;
     uint64_t traced_commit = 0;
     WholeLog traced_log;
@@ -59,6 +72,9 @@ class RunRecorder : public Trace {
     std::optional<size_t> node;  // the node that may still confirm the write
   };
 
+  bool ChangesAnyNode(const Reports& reports) const;
+  void RecordArrival(const Transmission& copy, const Reports& reports);
+  void RecordSnapshot(const ReportedNode& node, const char* what, uint64_t index);
   absl::Status CheckAnnounced(const Reports& reports);
   void ReplaceLog(const Reports::Log& log);
   void CheckApply(const Reports::Apply& apply, Changes& changes);
@@ -77,7 +93,8 @@ class RunRecorder : public Trace {
   std::vector<History> histories_;
   std::map<uint64_t, WholeLog> leader_logs_;  // by term
   RuleChecker checker_{nodes_};
-  std::optional<size_t> starting_;  // the node that the current request starts
+  std::optional<size_t> starting_;        // the node that the current request starts
+  std::optional<Transmission> arriving_;  // the message that the current request delivers
   std::map<CommandId, Write> writes_;
   uint64_t confirmed_ = 0;
   bool has_seen_vote_ = false;

@@ -36,6 +36,8 @@ Script VariationOf(Script script, Random& random) {
   for (Action& action : actions) action.at -= saved;
   experiment.duration -= saved;
   std::erase_if(actions, [&](const Action&) { return random.Chance(100); });
+  // Late messages make a story longer, and many violations do not need them.
+  if (random.Chance(500)) script.late_percent = script.duplicate_percent = 0;
   return script;
 }
 

@@ -23,8 +23,6 @@ constexpr int kTimeBetweenFinalWrites = 2;
 constexpr int kTimeToWatchSnapshots = 10;
 constexpr int kTimeToRecover = 30;
 
-enum class Delivery { kOnTime, kLate, kDuplicate };
-
 std::vector<std::string> NodesNamedBy(const Action& action) {
   if (action.what == Action::Type::kCut) return {action.from, action.to};
   return action.node.empty() ? action.nodes : std::vector{action.node};
@@ -148,20 +146,20 @@ class ScriptRun {
   void Transmit(const Reports::Send& message, const Link& link, Duration arrival, Delivery delivery) {
     if (delivery != Delivery::kOnTime) last_late_arrival_ = std::max(last_late_arrival_, arrival);
     ++in_flight_[message.id];
-    const uint64_t number = ++sent_;
-    recorder_.Add(EventType::kSent, {{field::kN, number},
+    const Transmission copy{++sent_, message, recorder_.now(), delivery};
+    recorder_.Add(EventType::kSent, {{field::kN, copy.number},
                                      {field::kFrom, ids_[link.from]},
                                      {field::kTo, ids_[link.to]},
                                      {field::kKind, message.text}});
-    At(arrival, [this, &link, number, id = message.id, was_open = IsOpen(link), connection = link.connection] {
+    At(arrival, [this, &link, copy, id = message.id, was_open = IsOpen(link), connection = link.connection] {
       const bool is_last_copy = --in_flight_[id] == 0;
       if (is_last_copy) in_flight_.erase(id);
       if (was_open && IsOpen(link) && connection == link.connection) {
-        recorder_.OnArrived(number);
+        recorder_.OnDeliver(copy);
         JsonFields request = RequestTo("deliver").Number("id", id).Text("node", ids_[link.to]);
         return Ask(is_last_copy ? request : request.Bool("keep", true));
       }
-      recorder_.OnLost(number, running_[link.to] ? SimObserver::Lost::kCut : SimObserver::Lost::kDown);
+      recorder_.OnLost(copy.number, running_[link.to] ? SimObserver::Lost::kCut : SimObserver::Lost::kDown);
       if (is_last_copy) Ask(RequestTo("lose").Number("id", id));
     });
   }

@@ -184,6 +184,27 @@ class HelpAfterFailure(LabTest):
         self.assertEqual(self.saved(".log").read_text(), f"This is run {run}.\n")
         self.assertIn(self.saved(".log").name, output)
 
+    def test_story_mentions_the_snapshots_that_a_node_loads(self):
+        writes = [put(1200 + 20 * i, i) for i in range(1, 6)]
+        script = self.script([*writes, {"at_ms": 1500, "do": "crash", "node": "n2"}], 1600)
+        for defect in ("LosesLogAfterSnapshot", "AbortsAfterSnapshot"):
+            self.assertIn("n2 loads its own snapshot, which ends at index 4.", self.lab(1, faulty(defect), *script))
+        script = self.script([{"at_ms": 1, "do": "crash", "node": "n2"}, *writes], 1600)
+        self.assertIn("n2 receives the leader's snapshot.", self.lab(1, faulty("AbortsAfterSnapshot"), *script))
+
+    def test_story_mentions_exactly_the_late_messages_that_change_a_node(self):
+        script = self.script([put(700 + i, i) for i in range(1, 6)], 1100, late_percent=100, late_ms=30)
+        output = self.lab(1, faulty("PrintsEffectiveMessages"), *script)
+        self.assertIn("acts on a late message", output)
+        effective = (self.directory / "raftly-pages/script.log").read_text().split()
+        self.assertCountEqual(re.findall(r'"(m\d+)" from', output), effective)
+        self.assertNotIn("late message", self.lab(1, faulty("PrintsEffectiveMessages"), *self.script([], 1100)))
+
+    def test_story_calls_a_second_copy_a_duplicate(self):
+        script = self.script([], 1000, snapshot_every=0, duplicate_percent=100)
+        output = self.lab(1, faulty("AbortsOnDuplicate", can=["duplicates"]), *script)
+        self.assertIn('a duplicate of "request_vote" from', output)
+
     def test_keep_going_explains_each_kind_once_and_lists_its_seeds(self):
         output = self.lab(1, faulty("FailsInManyWays"), "--seeds", "1-6", "--keep-going", *UNSHRUNK)
         self.assertEqual(re.findall(r"Seed (\d) ", output), ["1", "3", "5"])

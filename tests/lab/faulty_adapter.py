@@ -150,6 +150,37 @@ class LosesLastEntry(PlainRaft):
         self.stored.entries.pop()
 
 
+class LosesLogAfterSnapshot(PlainRaft):
+    def crash(self):
+        if self.base() > 0:
+            self.stored.entries = []
+
+
+class AbortsAfterSnapshot(PlainRaft):
+    def load_snapshot(self):
+        super().load_snapshot()
+        raise ValueError()
+
+
+class PrintsEffectiveMessages(PlainRaft):
+    """Prints the label of each message that changes a node, and aborts after a second. It repeats all its reports."""
+
+    def send(self, peer, message, text):
+        label = f"m{self.cluster.sent}"
+        super().send(peer, (label, message), label)
+
+    def receive(self, sender, message):
+        before = self.state(), self.log()
+        super().receive(sender, message[1])
+        if (self.state(), self.log()) != before:
+            print(message[0], file=sys.stderr)
+        self.reported_state = self.reported_log = None
+
+    def tick(self):
+        assert self.cluster.now_ms < 1000
+        super().tick()
+
+
 class LoadsSnapshotSilently(PlainRaft):
     def emit(self, event, **fields):
         if event != "restore":

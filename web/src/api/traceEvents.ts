@@ -108,7 +108,7 @@ interface FieldsByType {
     down?: boolean;
     rejection?: VoteRejection;
   };
-  arrived: { n: number };
+  arrived: { n: number; what?: "late" | "duplicate"; from?: string; to?: string; kind?: string; ms?: number };
   lost: { n: number; why: string };
   role: { node: string; role: string; term: number; why?: string; reason?: RoleReason };
   term: { node: string; term: number };
@@ -137,7 +137,7 @@ interface FieldsByType {
     state?: Record<string, string>;
   };
   loaded: { node: string; index: number; term: number; state: Record<string, string> };
-  snapshot: { node: string; what: "taken" | "sends" | "installed"; index: number; term: number; to?: string };
+  snapshot: { node: string; what: "taken" | "sends" | "installed" | "own"; index: number; term: number; to?: string };
   repair: { node: string; what: "found" | "waits" | "done"; place: "memory" | "disk"; text: string };
   disk: { node: string; what: "synced" | "sync_failed" | "found_unsynced"; bytes: number };
   members: { node: string; at: number; voters: string[]; outgoing?: string[]; learners?: string[] };
