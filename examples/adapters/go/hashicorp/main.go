@@ -61,6 +61,7 @@ func handle(request lab.Request, began time.Time) {
 	synctest.Wait() // returns when all goroutines of the library are blocked
 	for _, name := range setup.Nodes {
 		if n := nodes[name]; n != nil {
+			n.saveSnapshot()
 			n.report()
 		}
 	}

@@ -22,6 +22,7 @@ type node struct {
 	rpcs     chan raft.RPC
 	crashed  chan struct{}
 	commands []uint64
+	saved    disk // what a crash leaves behind
 }
 
 type disk struct {
@@ -39,6 +40,7 @@ func start(name string) *node {
 		config.SnapshotThreshold, config.TrailingLogs, config.SnapshotInterval = every, every/2, 500*time.Millisecond
 	}
 	n := &node{Reporter: lab.Reporter{Node: name}, rpcs: make(chan raft.RPC), crashed: make(chan struct{})}
+	n.saved = newDisk()
 	var restarts bool
 	if n.disk, restarts = disks[name]; !restarts {
 		n.disk = newDisk()
@@ -57,7 +59,7 @@ func start(name string) *node {
 // crash copies the disk before it stops the goroutines, so that nothing they still do has an effect.
 func (n *node) crash() {
 	close(n.crashed)
-	saved := newDisk()
+	saved := n.saved
 	lab.Must(saved.store.StoreLogs(n.storedLog()))
 	for _, key := range []string{"CurrentTerm", "LastVoteTerm"} {
 		value, _ := n.store.GetUint64([]byte(key))
@@ -66,17 +68,25 @@ func (n *node) crash() {
 	if vote, err := n.store.Get([]byte("LastVoteCand")); err == nil {
 		lab.Must(saved.store.Set([]byte("LastVoteCand"), vote))
 	}
-	if list, _ := n.snapshots.List(); len(list) > 0 {
-		meta, data, err := n.snapshots.Open(list[0].ID)
-		lab.Must(err)
-		sink, err := saved.snapshots.Create(meta.Version, meta.Index, meta.Term, meta.Configuration,
-			meta.ConfigurationIndex, n)
-		lab.Must(err)
-		_, err = io.Copy(sink, data)
-		lab.Must(err)
-	}
 	disks[n.Node] = saved
 	n.raft.Shutdown()
+}
+
+// saveSnapshot keeps the snapshot with the highest index for a restart, as the library's file store does. Its store in
+// memory keeps only the one that was written last.
+func (n *node) saveSnapshot() {
+	current, _ := n.snapshots.List()
+	saved, _ := n.saved.snapshots.List()
+	if len(current) == 0 || (len(saved) > 0 && saved[0].Index >= current[0].Index) {
+		return
+	}
+	meta, data, err := n.snapshots.Open(current[0].ID)
+	lab.Must(err)
+	sink, err := n.saved.snapshots.Create(meta.Version, meta.Index, meta.Term, meta.Configuration,
+		meta.ConfigurationIndex, n)
+	lab.Must(err)
+	_, err = io.Copy(sink, data)
+	lab.Must(err)
 }
 
 func (n *node) isUp() bool {
