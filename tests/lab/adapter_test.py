@@ -252,6 +252,11 @@ class Situations(LabTest):
         script = self.script([{"at_ms": 600, "do": "cut", "from": "n1", "to": "n2"}], 700)
         self.assertIn("only one direction", self.lab(2, faulty("PlainRaft", network="connections"), *script))
 
+    def test_minority_is_taken_away_only_after_the_last_late_message(self):
+        self.lab(1, faulty("NeedsAllNodes"), *self.script([], 2000, late_percent=100, late_ms=20000))
+        fault_ms = re.search(r"(\d+) ms +(n. crashes|The network cuts)", self.output)[1]
+        self.assertGreater(int(fault_ms), 10000)  # One of the dozens of messages has half the maximum delay or more.
+
     def test_snapshot_that_is_repeated_because_replies_are_lost_is_no_violation(self):
         actions = [{"at_ms": 600, "do": "cut", "from": "n2", "to": "n1"}, *(put(700 + i, i) for i in range(1, 6))]
         self.lab(0, faulty("ReloadsSnapshot"), *self.script(actions, 12000))

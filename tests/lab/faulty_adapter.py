@@ -1,4 +1,4 @@
-"""The plain Raft with one defect that its own switches lack: faulty_adapter.py CLASS [GREETING]
+"""The plain Raft with one defect or peculiarity that its own switches lack: faulty_adapter.py CLASS [GREETING]
 
 GREETING is a JSON object that replaces fields of the greeting.
 """
