@@ -14,7 +14,8 @@
 //   recovered  node, term, voted_for, base, entries, torn_bytes: what a node found on its disk when it started
 //   sent       n: the message's number, from, to, kind, fields of the message; answers: the number of the request.
 //              In an error reply, why; down: the sender is down; rejection: why the sender cannot vote
-//   arrived    n
+//   arrived    n. If a delayed message changes a node of another library, also what: late, duplicate; from, to, kind,
+//              ms: the time at which it was sent
 //   lost       n, why: cut, chance, dropped, down
 //   role       node, role, term, reason, why
 //   term       node, term: the node has adopted this term
@@ -33,7 +34,7 @@
 //   commit     node, index
 //   apply      node, index, term, key, value: one event for each key of a transaction; state: in a user's application
 //   loaded     node, index, term, state: the node loaded a snapshot
-//   snapshot   node, what: taken, sends, installed; index, term, to
+//   snapshot   node, what: taken, sends, installed, own (another library loads it after a start); index, term, to
 //   repair     node, what: found (corrupt data), waits, done; place: memory, disk; text
 //   disk       node, what: synced, sync_failed, found_unsynced; bytes
 //   members    node, at: index of the configuration entry, or 0 if none; voters, outgoing (if joint), learners
@@ -110,7 +111,8 @@ class Trace : public SimObserver {
   size_t size() const { return size_; }
   bool full() const { return full_; }
   const std::string& events() const { return events_; }
-  // Returns all events except the most frequent ones: "apply", "core", and messages other than error replies.
+  // Returns all events except the most frequent ones: "apply", "core", and messages other than error replies and
+  // late arrivals.
   const TraceEvents& notable_events() const { return notable_events_; }
 
   // Stops updating summary(). The statistics must not include the final phase of a run, in which all faults are healed
