@@ -36,10 +36,7 @@ SimHarness::SimHarness(const HarnessOptions& options, Timeline& timeline)
       checker_scheduler_(0),
       safety_checker_(checker_scheduler_, ids(), static_cast<size_t>(options.nodes)),
       cluster_(scheduler_, safety_checker_, SettingsOf(options), Mix64(options.seed ^ 0x57a6e),
-               [this](const std::string& line) {
-                 // Strip the timestamp from the trace line, because the timeline stores the time separately.
-                 NoteAt(scheduler_.now(), line.substr(line.find("s  ") + 3));
-               }) {}
+               [this](const std::string& what) { NoteAt(scheduler_.now(), what); }) {}
 
 absl::Status SimHarness::Start(int node) {
   cluster_.Start(node);

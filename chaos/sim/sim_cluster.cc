@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_format.h"
 #include "chaos/checkers/surviving_data.h"
 #include "chaos/sim/restores.h"
 #include "chaos/sim/sim_node.h"
@@ -717,7 +716,7 @@ int SimCluster::leader() const {
 }
 
 void SimCluster::LogTrace(const std::string& what) {
-  if (trace_) trace_(absl::StrFormat("%10.6fs  %s", scheduler_.now().time_since_epoch().count() / 1e9, what));
+  if (trace_) trace_(what);
 }
 
 }  // namespace raftly

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
 #include "chaos/checkers/checked_machine.h"
 #include "chaos/checkers/linearizability_checker.h"
 #include "chaos/checkers/safety_checker.h"
@@ -95,7 +96,9 @@ class SimulationRun {
  private:
   SimCluster::Trace Tracer(bool wanted) {
     if (!wanted) return nullptr;
-    return [this](std::string line) { result_.trace.push_back(std::move(line)); };
+    return [this](const std::string& what) {
+      result_.trace.push_back(absl::StrFormat("%10.6fs  %s", scheduler_.now().time_since_epoch().count() / 1e9, what));
+    };
   }
 
   void Fail(Violation violation) { SetViolation(result_, std::move(violation)); }

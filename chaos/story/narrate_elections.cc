@@ -234,7 +234,7 @@ class ElectionNarrator {
                    : absl::StrCat("it learns of term ", term);
     }
     DraftStep& step = narration.Begin("step_down", event);
-    step.variant = event.Get(field::kWhy);
+    if (why) step.variant = absl::StrCat(static_cast<int>(*why));
     step.tally = {"a leader steps down", "$ leaders step down"};
     step.text.Add(absl::StrCat(event.Get(field::kNode), " steps down as leader", reason.empty() ? "" : ", because ",
                                reason, "."));

@@ -7,7 +7,6 @@
 #include <string>
 #include <vector>
 
-#include "absl/strings/str_split.h"
 #include "base/unknown_name.h"
 #include "chaos/story/shrink.h"
 #include "lab/cli/commands.h"
@@ -121,15 +120,6 @@ int Serve(const std::string& where) {
   return kExitOk;
 }
 
-// Returns the commands of raftly-lab, which are the first words of the indented lines of its help text.
-std::vector<std::string> CommandNames() {
-  std::vector<std::string> names;
-  for (const absl::string_view line : absl::StrSplit(kUsage, '\n')) {
-    if (line.find_first_not_of(' ') == 2) names.emplace_back(line.substr(2, line.find(' ', 2) - 2));
-  }
-  return names;
-}
-
 int Main(const std::vector<std::string>& arguments) {
   if (!arguments.empty() && arguments[0] == "test") return RunTestCommand({arguments.begin() + 1, arguments.end()});
   const std::optional<LabCommandLine> line = ParseLabCommandLine(arguments);
@@ -151,7 +141,8 @@ int Main(const std::vector<std::string>& arguments) {
       return kExitOk;
     }
   }
-  const std::vector<std::string> commands = CommandNames();
+  const std::vector<std::string> commands = {"list",  "show", "serve", "page",      "story",       "run",  "shrink",
+                                             "seeds", "test", "check", "catalogue", "protections", "grade"};
   if (std::ranges::count(commands, verb) > 0) return PrintError("wrong arguments for \"" + verb + "\"; see --help");
   if (!verb.empty()) return PrintError(UnknownName("command", verb, commands));
   std::fprintf(stderr, "%s", kUsage);

@@ -1,13 +1,11 @@
 #include "lab/cli/terminal.h"
 
 #include <algorithm>
-#include <regex>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
-#include "absl/strings/str_replace.h"
 #include "base/terminal.h"
 #include "lab/run/experiment_runner.h"
 #include "raftly/advanced/protections.h"
@@ -72,18 +70,6 @@ std::string MenuText(const std::string& heading, const std::vector<Item>& menu) 
     text += Wrapped(absl::StrFormat("  %-*s  ", static_cast<int>(longest), item.name), item.text);
   }
   return text;
-}
-
-// Rewrites a sentence of a story in the words of the lessons, which speak of "servers" and "the shop".
-std::string InLessonWords(std::string text) {
-  static const std::regex kNumberedClient("([Cc]lient) [0-9]+");
-  text = std::regex_replace(text, kNumberedClient, "$1 #");
-  return absl::StrReplaceAll(text, {{"Client #", "The shop"},
-                                    {"client #", "the shop"},
-                                    {"A client", "The shop"},
-                                    {"the client", "the shop"},
-                                    {"no client", "nobody"},
-                                    {" node", " server"}});
 }
 
 }  // namespace
@@ -160,10 +146,8 @@ std::string Show(const Exercise& exercise) {
 
 std::string Show(const Grade& grade) {
   const Comparison comparison = CompareRuns(grade.document, RunExperiment);
-  Story story = grade.with_protections ? comparison.on.story : comparison.off->story;
-  for (StoryStep& step : story.steps) step.text = InLessonWords(step.text);
-  return absl::StrCat(LogLegend(), "\n", StepsText(story, 0, story.steps.size()), "\n",
-                      Wrapped("", InLessonWords(grade.text)));
+  const Story& story = grade.with_protections ? comparison.on.story : comparison.off->story;
+  return absl::StrCat(LogLegend(), "\n", StepsText(story, 0, story.steps.size()), "\n", Wrapped("", grade.text));
 }
 
 std::string List() {

@@ -154,7 +154,7 @@ TEST(GradeCommand, TheExitCodeSaysWhetherTheAttemptIsSolvedUnsolvedOrForbidden) 
   const test::RunResult unsolved = grade({file, "lose", "kill@after"});
   EXPECT_EQ(unsolved.exit, 1);
   EXPECT_THAT(unsolved.out, AllOf(HasSubstr("n3 crashes."), HasSubstr("Not yet.")));
-  EXPECT_THAT(unsolved.out, AllOf(HasSubstr("The shop sends the write"), testing::Not(HasSubstr("lient"))));
+  EXPECT_THAT(unsolved.out, HasSubstr("Client 1 sends the write"));
   EXPECT_EQ(grade({file, "lose", "kill@noon"}).exit, 2);
   EXPECT_EQ(grade({file, "win"}).err, "raftly-lab: the lesson has no exercise \"win\"; choose lose, save\n");
   EXPECT_THAT(grade({file}).out, AllOf(HasSubstr("  cut      Cut {node} from {other}"), HasSubstr("Save k.")));
