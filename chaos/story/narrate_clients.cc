@@ -175,7 +175,8 @@ class ClientNarrator {
     step.pinned = step.pinned || call.Get(field::kOp) == narration.focus.op();
     Expect(call, answer);
     const NodeView& node = narration.view.node(call.Get(field::kNode));
-    const ViewEntry entry{answer.Get(field::kIndex), answer.Get(field::kTerm), call.Get(field::kText)};
+    const ViewEntry entry{answer.Get(field::kIndex), answer.Get(field::kTerm), call.Get(field::kText),
+                          EntryKind::kWrite, call.Get(field::kLabel)};
     const std::string doubt = entry.index == 0 ? "" : DoubtAbout(narration, node, entry);
     const size_t copies = narration.view.Holders(entry).size();
     if (copies > 0) narration.committed[entry] = true;
@@ -229,7 +230,7 @@ std::string RequestOf(const TraceEvent& call) {
   if (call.Get(field::kDo) == "command") return absl::StrCat("the command \"", Shortened(call.Get(field::kText)), "\"");
   if (call.Get(field::kDo) == "txn") return "a transaction";
   return call.Get(field::kDo) == "delete" ? absl::StrCat("the deletion of ", call.Get(field::kKey))
-                                          : absl::StrCat("the write ", WriteLabel(call.Get(field::kText)));
+                                          : absl::StrCat("the write ", CallLabel(call));
 }
 
 Narrator NewClientNarrator() { return ClientNarrator(); }

@@ -124,7 +124,7 @@ struct TracedOperation {
   bool is_read() const { return call->Get(field::kDo) == "get"; }
   bool succeeded() const { return answer != nullptr && answer->Get(field::kOutcome) == "ok"; }
   bool Precedes(const TracedOperation& other) const { return succeeded() && answer->position < other.call->position; }
-  std::string label() const { return WriteLabel(call->Get(field::kText)); }
+  std::string label() const { return CallLabel(*call); }
   void AddTo(std::vector<size_t>& evidence) const {
     evidence.push_back(call->position);
     if (answer != nullptr) evidence.push_back(answer->position);

@@ -140,7 +140,7 @@ std::string GoodOutcome(const LabResult& result, uint64_t focus) {
     confirmed = event.Get(field::kOutcome) == "ok";
   }
   if (call != nullptr && call->Get(field::kDo) != "get") {
-    const std::string write = absl::StrCat("write ", WriteLabel(call->Get(field::kText)));
+    const std::string write = absl::StrCat("write ", CallLabel(*call));
     if (!confirmed) return absl::StrCat("The ", write, " was never confirmed, so no client was misled.");
     if (call->Get(field::kAttempt) > 1) {
       return absl::StrCat("The ", write, " was not confirmed at first; the client retried and succeeded.");

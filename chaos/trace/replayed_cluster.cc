@@ -106,15 +106,18 @@ std::vector<ViewEntry> ApplyToNode(NodeView& node, const TraceEvent& event) {
 }  // namespace
 
 std::string EntryLabel(const ViewEntry& entry) {
-  if (entry.is_write()) return WriteLabel(entry.command);
+  if (entry.is_write()) return WriteLabel(entry.label, entry.command);
   return entry.kind == EntryKind::kNoOp ? "" : entry.kind == EntryKind::kClock ? "clock" : "members";
 }
+
+std::string CallLabel(const TraceEvent& call) { return WriteLabel(call.Get(field::kLabel), call.Get(field::kText)); }
 
 std::vector<ViewEntry> EntriesOf(const TraceEvent& event) {
   std::vector<ViewEntry> entries;
   for (const auto& entry : event.Get(field::kEntries)) {
     entries.push_back({entry[0].get<uint64_t>(), entry[1].get<uint64_t>(), entry[2].get<std::string>()});
     if (entry.size() > 3) entry[3].get_to(entries.back().kind);
+    if (entry.size() > 4 && entries.back().is_write()) entry[4].get_to(entries.back().label);
   }
   return entries;
 }

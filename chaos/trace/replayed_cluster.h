@@ -4,9 +4,11 @@
 //   for (const TraceEvent& event : result.events) view.Apply(event);
 #pragma once
 
+#include <compare>
 #include <cstdint>
 #include <set>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -20,12 +22,18 @@ struct ViewEntry {
   uint64_t term = 0;
   std::string command;  // as the trace describes it, such as "put k=v"
   EntryKind kind = EntryKind::kWrite;
+  std::string label = {};  // follows from `command`, so comparisons ignore it
 
   bool is_write() const { return kind == EntryKind::kWrite; }
-  auto operator<=>(const ViewEntry&) const = default;
+  auto operator<=>(const ViewEntry& other) const {
+    return std::tie(index, term, command, kind) <=> std::tie(other.index, other.term, other.command, other.kind);
+  }
+  bool operator==(const ViewEntry& other) const { return std::is_eq(*this <=> other); }
 };
 // Returns the short name of an entry, such as "k=v" or "members". The name of a no-op is empty.
 std::string EntryLabel(const ViewEntry& entry);
+// Returns the short name of the write in a "call" event.
+std::string CallLabel(const TraceEvent& call);
 // Returns the entries of a "log" or "recovered" event.
 std::vector<ViewEntry> EntriesOf(const TraceEvent& event);
 

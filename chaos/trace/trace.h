@@ -26,6 +26,7 @@
 //   no_vote    node, for, term, pre_vote, rejection, why
 //   log        node, entries: appended entries, each as [index, term, command]. An entry that is not a client's
 //              write continues with its kind: no_op, clock, members, joint_members; the last two with their voters.
+//              A write with a label continues with "write" and that label.
 //   cut        node, from, entries, leader: the node truncated its log
 //   base       node, index, term: the log now starts after this entry: it was compacted or replaced by a snapshot
 //   durable    node, index, term, voted_for: how much of its log, and which term and vote, the node has synced
@@ -41,7 +42,7 @@
 //   change     action, node, outcome, index, term, why: the response to a requested membership change
 //   note       node, text: any other event of a node
 //   call       op: the operation's number, client, attempt, node (absent if the client found no leader), do, key,
-//              value, text; if_version: the condition of a write; lease
+//              value, text; if_version: the condition of a write; lease; label: a short name, such as "k=v"
 //   answer     op, outcome: ok, refused (no effect), rejected (a condition failed), unknown; text, value, index, term,
 //              why; down: the node is down; retry: another attempt follows. An answer belongs to the latest call of its
 //              operation. For random clients, by: the node that received the last attempt; version: of the key
@@ -50,7 +51,7 @@
 //   adapter    the first event if the nodes run another Raft library (lab/adapter), whose reasons and disks are unknown
 //   closing    the experiment's time is over: all faults are healed, and all keys are read again
 //
-// `why` and `text` are for people. Programs decide by the other fields.
+// `why`, `text` and `label` are for people. Programs decide by the other fields.
 //
 // If two experiments are equal up to some time, their events up to that time are equal, byte for byte.
 #pragma once

@@ -112,7 +112,7 @@ std::vector<EventSchema> ListSchemas() {
       {EventType::kMembers, "members", {kNode, kAt, kVoters, kOutgoing, kLearners}},
       {EventType::kChange, "change", {kAction, kNode, kOutcome, kWhy, kIndex, kTerm}},
       {EventType::kNote, "note", {kNode, kText}},
-      {EventType::kCall, "call", {kOp, kClient, kAttempt, kNode, kDo, kKey, kValue, kLease, kIfVersion, kText}},
+      {EventType::kCall, "call", {kOp, kClient, kAttempt, kNode, kDo, kKey, kValue, kLease, kIfVersion, kText, kLabel}},
       {EventType::kAnswer, "answer", {kOp, kOutcome, kText, kValue, kWhy, kDown, kIndex, kTerm, kRetry, kBy, kVersion}},
       {EventType::kFault, "fault", {kWhat, kNumber, kEnds}},
       {EventType::kFinding, "finding", {kChecker, kText, kProperty}},

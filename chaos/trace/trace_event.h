@@ -104,6 +104,7 @@ inline constexpr TraceField<uint64_t> kIfVersion{"if_version"};
 inline constexpr TraceField<uint64_t> kIndex{"index"};
 inline constexpr TraceField<std::string> kKey{"key"};
 inline constexpr TraceField<std::string> kKind{"kind"};
+inline constexpr TraceField<std::string> kLabel{"label"};
 inline constexpr TraceField<IndexAndTerm> kLast{"last"};
 inline constexpr TraceField<NodeId> kLeader{"leader"};
 inline constexpr TraceField<bool> kLeadershipTransfer{"leadership_transfer"};

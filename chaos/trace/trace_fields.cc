@@ -16,7 +16,8 @@ nlohmann::ordered_json JsonOfEntry(const Entry& entry, const DescribeCommand& de
             members->joint() ? EntryKind::kJointMembers : EntryKind::kMembers, members->voters};
   }
   if (entry.data.view().empty()) return {index, term, "a no-op", EntryKind::kNoOp};
-  const auto [text, kind] = describe(entry.data.view());
+  const auto [text, kind, label] = describe(entry.data.view());
+  if (!label.empty()) return {index, term, Abbreviated(text), kind, label};
   if (kind == EntryKind::kWrite) return {index, term, Abbreviated(text)};
   return {index, term, Abbreviated(text), kind};
 }

@@ -15,6 +15,7 @@ namespace raftly {
 struct CommandDescription {
   std::string text;
   EntryKind kind = EntryKind::kWrite;
+  std::string label = {};  // the short name of a write, such as "k=v"; may be empty
 };
 using DescribeCommand = std::function<CommandDescription(std::string_view command)>;
 

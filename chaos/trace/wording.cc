@@ -5,6 +5,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/strip.h"
 
 namespace raftly {
 
@@ -24,15 +25,9 @@ std::string AsSentence(std::string clause) {
   return clause + ".";
 }
 
-std::string WriteLabel(const std::string& command) {
-  for (const std::string verb : {"put ", "append ", "add "}) {
-    if (!command.starts_with(verb) || command.find('=') == command.npos) continue;
-    std::string label = command.substr(verb.size(), command.find(" if @") - verb.size());
-    const size_t value = label.find('=') + 1;
-    if (Shortened(label) != label) label = absl::StrCat(Shortened(label.substr(0, value)), "<long value>");
-    return label;
-  }
-  return Shortened(command);
+std::string WriteLabel(const std::string& label, const std::string& command) {
+  // The writes of lab/adapter have no label.
+  return label.empty() ? Shortened(std::string(absl::StripPrefix(command, "put "))) : label;
 }
 
 Paragraph::Sentence& Paragraph::FindOrAdd(const std::string& singular, const std::string& plural) {

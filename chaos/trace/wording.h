@@ -12,8 +12,8 @@ std::string JoinWithAnd(const std::vector<std::string>& words);
 std::string Shortened(const std::string& text);
 // Adds a capital letter and a full stop. The name of a node, such as "n1", keeps its small letter.
 std::string AsSentence(std::string clause);
-// Returns the short name of a client's write, such as "k=v" for the command "put k=v".
-std::string WriteLabel(const std::string& command);
+// Returns the short name of a client's write: its label in the trace, or else its shortened command.
+std::string WriteLabel(const std::string& label, const std::string& command);
 
 // A list of sentences. Sentences that differ only in their subject are merged.
 //

@@ -17,6 +17,7 @@ struct RunFacts {
   ReplayedCluster cluster;           // the state at the end
   std::vector<NodeId> leaders = {};  // the winners of all elections, in order
   std::string write = {};            // the command of the write that ReportRun() focuses on
+  std::string label = {};            // its short name
   int attempts = 0;                  // how often the client sent that write
   std::optional<ViewEntry> ok = {};  // the log entry of that write, if the client got an OK
   std::string last_read = {};        // a sentence about the latest read
@@ -36,6 +37,7 @@ RunFacts CollectFacts(const Experiment& experiment, const TraceEvents& events, u
       facts.last_read = absl::StrCat("The last read of ", event.Get(field::kKey), " got no value.");
     } else if (event.type == EventType::kCall && event.Get(field::kOp) == focus) {
       facts.write = event.Get(field::kText);
+      facts.label = CallLabel(event);
       ++facts.attempts;
     } else if (is_ok && read != nullptr && event.Get(field::kOp) == read->Get(field::kOp)) {
       const std::string value = Shortened(event.Find(field::kValue).value_or("not found"));
@@ -58,7 +60,7 @@ std::string SentenceAboutLeaders(const RunFacts& facts) {
 }
 
 std::string SentenceAboutWrite(const RunFacts& facts) {
-  const std::string write = absl::StrCat("The write ", WriteLabel(facts.write));
+  const std::string write = absl::StrCat("The write ", facts.label);
   if (!facts.ok) return absl::StrCat(write, " never got an OK, so nothing was promised.");
   const std::vector<NodeId> holders = facts.cluster.Holders(*facts.ok);
   return absl::StrCat(write, " got an OK", facts.attempts > 1 ? " after it was sent again" : "", ", and ",

@@ -4,10 +4,12 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "chaos/checkers/operation_text.h"
 #include "chaos/kv/guarantees.h"
 #include "chaos/kv/kv_machine.h"
 #include "chaos/kv/requests.h"
 #include "chaos/trace/trace_fields.h"
+#include "chaos/trace/wording.h"
 #include "server/kv/store/command.h"
 
 namespace raftly {
@@ -68,10 +70,21 @@ std::set<std::string> KeysOf(const Entry& entry, const KvMachine& machine) {
 
 CommandDescription DescriptionOf(std::string_view command) {
   return {CommandText(command),
-          DecodeCommand(command).op == Command::Op::kClock ? EntryKind::kClock : EntryKind::kWrite};
+          DecodeCommand(command).op == Command::Op::kClock ? EntryKind::kClock : EntryKind::kWrite,
+          CommandLabel(command)};
 }
 
 }  // namespace
+
+std::string CommandLabel(std::string_view data) {
+  using enum Command::Op;
+  const Command command = DecodeCommand(data);
+  if (command.op != kPut && command.op != kAppend && command.op != kAdd) return "";
+  const std::string target = Printable(command.key) + (command.op == kPut ? "=" : "+=");
+  std::string label = target + (command.op == kAdd ? absl::StrCat(command.delta) : Printable(command.value));
+  if (command.op == kPut && command.lease) absl::StrAppend(&label, " with lease ", command.lease.value);
+  return Shortened(label) == label ? label : Shortened(target) + "<long value>";
+}
 
 KvTrace::KvTrace(std::vector<NodeId> nodes) : Trace(std::move(nodes), DescriptionOf) {}
 
@@ -112,6 +125,7 @@ Trace::Fields KvTrace::CallOf(uint64_t op, int attempt, int node, const Operatio
     fields.Set(field::kValue, text);
   } else if (operation.kind != Operation::Kind::kGet && operation.value) {
     fields.Set(field::kValue, *operation.value);
+    fields.Set(field::kLabel, CommandLabel(CommandOf(operation, "")));
     absl::StrAppend(&text, operation.kind == Operation::Kind::kPut ? "=" : "+=", *operation.value);
     if (operation.lease != 0) {
       fields.Set(field::kLease, operation.lease);

@@ -1,12 +1,17 @@
 // The trace of a run of the key-value store. It shows keys and values, and the operations of clients.
 #pragma once
 
+#include <string>
+#include <string_view>
 #include <vector>
 
 #include "chaos/kv/history.h"
 #include "chaos/trace/trace.h"
 
 namespace raftly {
+
+// Returns the short name of an encoded command that changes one value, such as "k=v". Returns "" for other commands.
+std::string CommandLabel(std::string_view data);
 
 class KvTrace : public Trace {
  public:

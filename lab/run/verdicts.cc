@@ -9,6 +9,7 @@
 #include "chaos/story/service_checks.h"
 #include "chaos/trace/replayed_cluster.h"
 #include "chaos/trace/wording.h"
+#include "lab/run/kv_trace.h"
 #include "server/kv/store/command.h"
 
 namespace raftly {
@@ -135,15 +136,16 @@ size_t Verdicts::ExplainLostWrites(const std::vector<Counterexample>& found, con
   for (const auto& log : logs) {
     for (const Counterexample& lost : FindLostWrites(writes, {log})) ++logs_without[lost.operations.front()];
   }
+  const auto label = [](const std::string& data) { return WriteLabel(CommandLabel(data), CommandText(data)); };
   std::vector<std::string> gone;
   for (const auto& [operation, count] : logs_without) {
-    if (count == logs.size()) gone.push_back(WriteLabel(CommandText(clients_.invocations()[operation].command)));
+    if (count == logs.size()) gone.push_back(label(clients_.invocations()[operation].command));
   }
   const auto& first = clients_.invocations()[found.front().operations.front()];
   const std::string command = CommandText(first.command);
   finding.events = RemovalOf(experiment_, trace_.notable_events(), first.at.index, command);
   finding.events.insert(finding.events.begin(), {first.call, first.answer});
-  finding.headline = gone.empty()       ? absl::StrCat("A node has lost the confirmed write ", WriteLabel(command), ".")
+  finding.headline = gone.empty() ? absl::StrCat("A node has lost the confirmed write ", label(first.command), ".")
                      : gone.size() == 1 ? absl::StrCat("The confirmed write ", gone.front(), " is gone.")
                                         : absl::StrCat(gone.size(), " confirmed writes are gone.");
   return gone.size();

@@ -108,6 +108,14 @@ TEST(Catalogue, ParseErrorsNameTheFieldAndItsLine) {
   EXPECT_THAT(error(broken), HasSubstr("field \"experiment.format\" must be 1 (line "));
 }
 
+TEST(Catalogue, AValueThatLooksLikeAConditionStaysInTheLabelOfItsWrite) {
+  LabDocument document = FindIncident("ack-before-quorum")->document;
+  for (Action& action : document.experiment.actions) {
+    if (action.what == Action::Type::kPut) action.value = "paid if @home";
+  }
+  EXPECT_THAT(CompareRuns(document, RunExperiment).off->story.outcome, HasSubstr("order-17=paid if @home is gone"));
+}
+
 TEST(Catalogue, AnUnknownNameIsNotFound) { EXPECT_EQ(FindIncident("stale"), nullptr); }
 
 }  // namespace

@@ -154,8 +154,12 @@ std::string ExplainEmptyRead(const char* between) {
   const auto add = [&](EventType type, const TraceFields& fields) {
     events.push_back({fields, events.size(), {}, type});
   };
-  add(EventType::kCall,
-      {{field::kOp, 11}, {field::kClient, 0}, {field::kDo, "put"}, {field::kKey, "k"}, {field::kText, "put k=v1"}});
+  add(EventType::kCall, {{field::kOp, 11},
+                         {field::kClient, 0},
+                         {field::kDo, "put"},
+                         {field::kKey, "k"},
+                         {field::kText, "put k=v1"},
+                         {field::kLabel, "k=v1"}});
   add(EventType::kAnswer, {{field::kOp, 11}, {field::kOutcome, "ok"}, {field::kVersion, 5}});
   add(EventType::kCall, {{field::kOp, 12}, {field::kClient, 1}, {field::kKey, "k"}, {field::kDo, between}});
   add(EventType::kCall, {{field::kOp, 13}, {field::kClient, 2}, {field::kDo, "get"}, {field::kKey, "k"}});

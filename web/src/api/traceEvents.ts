@@ -5,13 +5,9 @@
 type EntryKind = "write" | "no_op" | "clock" | "members" | "joint_members";
 
 // An entry without a kind is a client's write.
-export type LogEntry = [
-  index: number,
-  term: number,
-  command: string,
-  kind?: Exclude<EntryKind, "write">,
-  voters?: string[],
-];
+export type LogEntry =
+  | [index: number, term: number, command: string, kind?: "write", label?: string]
+  | [index: number, term: number, command: string, kind: Exclude<EntryKind, "write">, voters?: string[]];
 
 type IndexAndTerm = [index: number, term: number];
 
@@ -154,6 +150,7 @@ interface FieldsByType {
     lease?: number;
     if_version?: number;
     text: string;
+    label?: string;
   };
   answer: {
     op: number;
@@ -187,3 +184,10 @@ export const eventsOfType = <Type extends EventType>(events: TraceEvent[], type:
 // Returns the node at which the event happens, if there is one.
 export const nodeOfEvent = (event: TraceEvent | undefined): string | undefined =>
   event && "node" in event ? event.node : undefined;
+
+// Returns the short name of a write, such as "k=v". The writes of lab/adapter have no label.
+export const writeLabel = ({ label, text }: { label?: string | undefined; text: string }): string =>
+  label ?? text.replace(/^put /, "");
+
+export const entryLabel = ([, , text, kind, label]: LogEntry): string =>
+  kind === "no_op" ? "no-op" : writeLabel({ text, label: kind === "write" ? label : undefined });

@@ -1,5 +1,5 @@
 // Derives how the picture shows the log of one node.
-import type { LogEntry } from "@/api/traceEvents";
+import { entryLabel, type LogEntry } from "@/api/traceEvents";
 import type { ReplayedNode } from "@/features/lab/diagram/traceReplay";
 import { spaced, ticketOf } from "@/features/lab/player/exchange";
 import { entriesIn, isSame, type History, type PlacedEvent } from "@/features/lab/player/history";
@@ -21,7 +21,7 @@ const MAX_ENTRIES = 4;
 const MAX_LOSSES = 2;
 const DAMAGES: Record<string, string> = { bad_sector: "unreadable", flip_bit: "corrupt" };
 
-export const isWrite = ([, , , kind]: LogEntry): boolean => kind === undefined;
+export const isWrite = ([, , , kind = "write"]: LogEntry): boolean => kind === "write";
 
 const holds = (event: PlacedEvent<"log" | "recovered">, entry: LogEntry) =>
   entriesIn(event).some((other) => isSame(other, entry));
@@ -31,14 +31,15 @@ export function labelOf(
   { history, details }: Pick<Moment, "history" | "details">,
   entry: LogEntry,
 ): string | undefined {
-  const [index, , command, kind, voters] = entry;
-  if (isWrite(entry)) return spaced(command);
+  const [index, , , kind, voters] = entry;
+  if (isWrite(entry)) return spaced(entryLabel(entry));
   if (kind === "no_op") {
     const conflicts = history.losses.some((loss) => loss.entry[0] === index && replaces(history, entry, loss));
     const isShown = details.noops === "all" ? index > 1 : details.noops === "conflicting" && conflicts;
     return isShown ? (details.shop ? "empty entry" : "no-op") : undefined;
   }
   if (kind === "joint_members") return "old + new voters";
+  if (kind !== "members") return undefined;
   // Of the other configuration entries, only those that change the voters matter.
   const created = history.all("log").find((event) => holds(event, entry));
   const before = created && history.membersOf(created.node, created.position);
@@ -65,7 +66,7 @@ function isOnDisk(history: History, count: number, id: string, entry: LogEntry):
 }
 
 // Returns the client's request that has created the entry.
-function callOf(history: History, entry: LogEntry): PlacedEvent<"call"> | undefined {
+export function callOf(history: History, entry: LogEntry): PlacedEvent<"call"> | undefined {
   const created = history.all("log").find((event) => holds(event, entry));
   return history.last("call", created?.position ?? 0, ({ text }) => text === entry[2]);
 }

@@ -1,5 +1,5 @@
 // Reads from a trace what the clients have asked and what the nodes have answered. The picture draws them as one client.
-import type { TraceEvent } from "@/api/traceEvents";
+import { writeLabel, type TraceEvent } from "@/api/traceEvents";
 import type { PlacedEvent } from "@/features/lab/player/history";
 import type { Moment } from "@/features/lab/player/moment";
 
@@ -13,17 +13,13 @@ export interface Exchange {
   answer: string;
 }
 
-// Turns "put k=v" into "k = v". A line may break before the sign, but not after it.
-export const spaced = (command: string): string =>
-  command
-    .replace(/^(put|add|append) (?=.*=)/, "")
-    .replace(/=.{41,}/s, "=<long value>")
-    .replace(/\+?=/, " $&\u00a0");
+// Turns "k=v" into "k = v". A line may break before the sign, but not after it.
+export const spaced = (label: string): string => label.replace(/\+?=/, " $&\u00a0");
 
-function requestOf({ do: verb, key, value, text }: TraceEvent<"call">): string {
-  if (verb === "get") return `What is ${key}?`;
-  if (verb === "put") return `Store ${spaced(text)}`;
-  return verb === "add" ? `Add ${value} to ${key}` : spaced(text);
+function requestOf(call: TraceEvent<"call">): string {
+  if (call.do === "get") return `What is ${call.key}?`;
+  if (call.do === "put") return `Store ${spaced(writeLabel(call))}`;
+  return call.do === "add" ? `Add ${call.value} to ${call.key}` : spaced(writeLabel(call));
 }
 
 export function answerOf(
@@ -79,5 +75,5 @@ export function receiptsOf({ history, count }: Moment): string[] {
     .all("answer")
     .filter(({ position, outcome }) => position < count && outcome === "ok")
     .flatMap(({ op }) => writes.get(op) ?? [])
-    .flatMap((call) => (call.do === "get" ? [] : spaced(call.text)));
+    .flatMap((call) => (call.do === "get" ? [] : spaced(writeLabel(call))));
 }

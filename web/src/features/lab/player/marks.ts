@@ -66,5 +66,5 @@ export function markOf(message: Sent, labels: string[]): Mark {
   if (family === "vote") return { text: event.kind === "pre_vote" ? "pre-vote?" : "vote?", tone: family };
   if (family === "other") return { text: isStartupCheck(event) ? "?" : name.replaceAll("_", " "), tone: family };
   if (labels.length === 0) return { text: "♥", tone: "heartbeat" };
-  return { text: labels.length > 1 ? `${labels.length} entries` : labels[0]!.replace(/ \+?=.*/s, ""), tone: "append" };
+  return { text: labels.length > 1 ? `${labels.length} entries` : labels[0]!, tone: "append" };
 }

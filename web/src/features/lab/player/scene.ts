@@ -129,8 +129,9 @@ function notesOf(moment: Moment, node: ReplayedNode): Note[] {
   const known = count > (step?.events[0] ?? 0) ? step : previous;
   const faults = known?.nodes.find(({ id }) => id === node.id)?.faults ?? [];
   // A log with additions does not show their sum.
+  const additions = history.all("call").filter((call) => call.do === "add" || call.do === "append");
   const sums = Object.entries(node.registers).filter(([key]) =>
-    node.log.some(([, , text]) => text.includes(` ${key}+=`)),
+    additions.some((call) => call.key === key && node.log.some(([, , command]) => command === call.text)),
   );
   return [
     ...troublesOf(moment, node),

@@ -1,8 +1,8 @@
 // Divides the events of a run among its steps, and chooses the messages that explain each step.
 import type { Step } from "@/api/story";
-import { nodeOfEvent } from "@/api/traceEvents";
+import { nodeOfEvent, type LogEntry } from "@/api/traceEvents";
 import type { Details } from "@/features/lab/player/details";
-import { labelOf } from "@/features/lab/player/entries";
+import { callOf, labelOf } from "@/features/lab/player/entries";
 import { entriesIn, type History, type Message, type PlacedEvent } from "@/features/lab/player/history";
 import { markOf, type Mark } from "@/features/lab/player/marks";
 
@@ -80,11 +80,16 @@ export function messagesOf(history: History, details: Details, step: Step, span:
     if (event.kind === "pre_vote") return details.votes && tone === "vote" && step.kind === "campaign";
     return tone === "heartbeat" ? details.heartbeats : tone === "vote" ? details.votes : event.kind !== "join";
   };
+  // A message has no room for the value of a write.
+  const keyOf = (entry: LogEntry) => {
+    const call = callOf(history, entry);
+    return call && ["put", "add", "append"].includes(call.do) ? call.key : undefined;
+  };
   const seen = new Set<string>();
   return history.messages.flatMap((message) => {
     const { event } = message;
     if (event.position < span.cause || event.position >= span.end) return [];
-    const labels = entriesIn(event).flatMap((entry) => labelOf({ history, details }, entry) ?? []);
+    const labels = entriesIn(event).flatMap((entry) => keyOf(entry) ?? labelOf({ history, details }, entry) ?? []);
     const mark = markOf(message, labels);
     // The lessons do not distinguish a pre-vote from a vote.
     if (details.shop && mark.tone === "vote") mark.text = "vote?";

@@ -1,9 +1,9 @@
 // Shows the logs of all nodes as a table. Two marks in each row show the newest leader's nextIndex and matchIndex.
 import { memo, useLayoutEffect, useRef } from "react";
+import { entryLabel } from "@/api/traceEvents";
 import { classNames } from "@/components/classNames";
 import { Panel } from "@/components/Panel";
 import { STATUS_COLOR, StateGlyph } from "@/components/StateGlyph";
-import { entryText } from "@/features/lab/sandbox/journal";
 import { statusOf } from "@/features/lab/player/roles";
 import type { Scene } from "@/features/lab/sandbox/recording";
 
@@ -69,7 +69,7 @@ export const LogTable = memo(function LogTable({ scene: { nodes, leaders } }: { 
                     return (
                       <td key={index} className={classNames("px-px py-0", !node.up && "grayscale")}>
                         {entry ? (
-                          <Entry term={entry[1]} text={entryText(entry)} committed={committed} />
+                          <Entry term={entry[1]} text={entryLabel(entry)} committed={committed} />
                         ) : (
                           <span className="block h-8 min-w-11 rounded bg-raised" />
                         )}

@@ -1,11 +1,11 @@
 // Lists the fields of a message with the names from Figure 2 of the Raft paper.
+import { entryLabel } from "@/api/traceEvents";
 import { lookOf, type Sent } from "@/features/lab/player/marks";
-import { entryText } from "@/features/lab/sandbox/journal";
 
 export function fieldsOf(flight: Sent): string[] {
   const { term, last, prev, entries, commit, conflict, why } = flight.event;
   const { family, accepts } = lookOf(flight);
-  const list = entries?.map(entryText) ?? [];
+  const list = entries?.map(entryLabel) ?? [];
   const fields = {
     term,
     lastLogIndex: last?.[0],

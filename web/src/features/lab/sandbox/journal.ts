@@ -1,5 +1,5 @@
 // Describes the notable events of a trace, each in one sentence. Unlike a story, a sentence never mentions the future.
-import { eventsOfType, nodeOfEvent, type LogEntry, type TraceEvent } from "@/api/traceEvents";
+import { eventsOfType, nodeOfEvent, writeLabel, type TraceEvent } from "@/api/traceEvents";
 
 export interface JournalLine {
   t: number;
@@ -8,10 +8,6 @@ export interface JournalLine {
   event: number;
   byUser: boolean;
 }
-
-export const commandText = (command: string): string => command.replace(/^put /, "");
-
-export const entryText = ([, , command, kind]: LogEntry): string => (kind === "no_op" ? "no-op" : commandText(command));
 
 function describeAction(
   { do: kind, nodes = [] }: TraceEvent<"action">,
@@ -31,7 +27,7 @@ function describeAction(
 }
 
 function describeAnswer({ outcome, text, why }: TraceEvent<"answer">, call: TraceEvent<"call">): string {
-  const request = call.do === "get" ? `the read of ${call.key}` : `the write ${commandText(call.text)}`;
+  const request = call.do === "get" ? `the read of ${call.key}` : `the write ${writeLabel(call)}`;
   if (outcome === "unknown") return `The client does not learn the result of ${request}: ${why}.`;
   if (outcome !== "ok") return `${call.node ?? "The cluster"} refuses ${request}: ${why}.`;
   return call.do === "get" ? `${call.node} answers ${request}: ${text}.` : `${call.node} confirms ${request}.`;
@@ -88,7 +84,7 @@ export function journalOf(events: TraceEvent[]): JournalLine[] {
         calls.set(event.op, event);
         return event.do === "get"
           ? `A client asks ${node} for ${event.key}.`
-          : `A client sends the write ${commandText(event.text)} to ${node}.`;
+          : `A client sends the write ${writeLabel(event)} to ${node}.`;
       case "answer":
         return describeAnswer(event, calls.get(event.op)!);
       case "process":

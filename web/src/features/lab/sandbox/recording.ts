@@ -1,7 +1,7 @@
 // Looks up the state of a simulated cluster at any time. All values come from the trace of the lab's engine.
 import type { Trace } from "@/api/lab";
 import type { Verdict } from "@/api/story";
-import { eventsOfType, type EventType, type TraceEvent } from "@/api/traceEvents";
+import { entryLabel, eventsOfType, type EventType, type TraceEvent } from "@/api/traceEvents";
 import { diagramOf, type DiagramData } from "@/features/lab/diagram/diagramData";
 import type { ReplayedNode } from "@/features/lab/diagram/traceReplay";
 import { RAFT_DETAILS } from "@/features/lab/player/details";
@@ -9,7 +9,7 @@ import { entriesIn, History } from "@/features/lab/player/history";
 import { markOf, type Flight as DrawnFlight, type Sent } from "@/features/lab/player/marks";
 import { sceneOf, type Scene as DrawnScene } from "@/features/lab/player/scene";
 import { SAFETY_RULES } from "@/features/lab/sandbox/guarantees";
-import { entryText, journalOf, type JournalLine } from "@/features/lab/sandbox/journal";
+import { journalOf, type JournalLine } from "@/features/lab/sandbox/journal";
 import { END_MS, LATENCY_MS, REACTION_MS } from "@/features/lab/sandbox/setup";
 
 export type CheckedTrace = Trace & { verdicts: Verdict[] };
@@ -101,7 +101,7 @@ export class Recording {
       const end = lost ? Math.max(sent, Math.min(until, this.dropTimes.get(event.n) ?? until)) : until;
       if (t < sent || t >= end + (lost ? LOSS_SHOWN_MS : 0)) return [];
       const progress = until > sent ? (Math.min(t, end) - sent) / (until - sent) : 0;
-      const labels = entriesIn(event).map(entryText);
+      const labels = entriesIn(event).map(entryLabel);
       const ends = { from: event.from, to: event.to };
       return {
         key: event.n,
