@@ -41,7 +41,8 @@ Comparison TellRun(const Experiment& experiment, const LabResult& result) {
                        .checker = verdict.checker,
                        .experiment = experiment};
   for (const Clue& clue : verdict.finding.clues) {
-    document.screens.push_back({.text = clue.text, .with_protections = true, .step = "clue", .says = clue.text});
+    const std::string key = absl::StrCat("clue:", document.screens.size() + 1);
+    document.screens.push_back({.text = clue.text, .with_protections = true, .step = key});
   }
   return CompareRuns(document, [&](const Experiment&, const OnProgress&) { return result; });
 }

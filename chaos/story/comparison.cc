@@ -57,6 +57,14 @@ size_t RowOfStep(const Comparison& comparison, const ToldRun& run, size_t step) 
                              comparison.rows.begin());
 }
 
+bool HasOutcome(const ToldRun& run, const StoryStep& step, const std::string& outcome) {
+  if (outcome.empty()) return true;
+  if (outcome == "harm") return step.bad;
+  return std::ranges::any_of(run.result.events, [&](const TraceEvent& event) {
+    return std::ranges::count(step.events, event.position) > 0 && event.Get(field::kOutcome) == outcome;
+  });
+}
+
 // Finds the step that the sentence `screen` describes, and returns its row in the table that compares both runs. Copies
 // `screen.label` to that step. The other run's step in the row gets the label too, if both steps are harmful or both
 // are harmless.
@@ -65,7 +73,7 @@ std::optional<size_t> PlaceScreen(Comparison& comparison, const Screen& screen) 
   const ToldRun& run = screen.with_protections ? comparison.on : *comparison.off;
   for (size_t i = 0; i < run.story.steps.size(); ++i) {
     const StoryStep& step = run.story.steps[i];
-    if ((step.key != screen.step && step.kind != screen.step) || !absl::StrContains(step.text, screen.says)) continue;
+    if ((step.key != screen.step && step.kind != screen.step) || !HasOutcome(run, step, screen.outcome)) continue;
     const size_t row = RowOfStep(comparison, run, i);
     if (screen.label.empty()) return row;
     const auto label = [&](StoryStep& one) {

@@ -32,9 +32,13 @@ Screen ReadScreen(const JsonObject& object) {
   Screen screen{.text = object.Get<std::string>("text"),
                 .with_protections = run == "on",
                 .step = object.Get<std::string>("step"),
+                .outcome = object.Get<std::string>("outcome", ""),
                 .says = object.Get<std::string>("says", ""),
+                .introduces = object.Get<std::vector<std::string>>("introduces", {}),
                 .label = object.Get<std::string>("label", ""),
                 .question = {}};
+  if (!Lists({"", "harm", "ok", "refused", "rejected", "unknown"}, screen.outcome))
+    object.Fail("outcome", "must be harm, ok, refused, rejected or unknown");
   if (object.Has("question")) screen.question = ReadQuestion(object.Get<JsonObject>("question"));
   object.RejectUnknownFields();
   return screen;
@@ -42,7 +46,9 @@ Screen ReadScreen(const JsonObject& object) {
 
 nlohmann::ordered_json ScreenAsJson(const Screen& screen) {
   nlohmann::ordered_json json = {{"run", screen.with_protections ? "on" : "off"}, {"step", screen.step}};
+  if (!screen.outcome.empty()) json["outcome"] = screen.outcome;
   if (!screen.says.empty()) json["says"] = screen.says;
+  if (!screen.introduces.empty()) json["introduces"] = screen.introduces;
   if (!screen.label.empty()) json["label"] = screen.label;
   json["text"] = screen.text;
   if (const auto& question = screen.question) {

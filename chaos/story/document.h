@@ -2,7 +2,7 @@
 // links and saved pages all contain such a document.
 //
 //   {"title": "A write vanishes", "compare": ["quorum_commit"], "checker": "durability", "focus": 1,
-//    "screens": [{"run": "off", "step": "op:1", "says": "answers OK", "text": "The leader confirms too early."}],
+//    "screens": [{"run": "off", "step": "op:1", "outcome": "harm", "text": "The leader confirms too early."}],
 //    "experiment": {"format": 1, "nodes": 3, ...}}
 #pragma once
 
@@ -28,10 +28,12 @@ struct Question {
 struct Screen {
   std::string text;
   bool with_protections = false;  // `run` in JSON: "on" or "off"
-  // The sentence belongs to the first step whose key or kind is `step`, and whose text contains `says`.
+  // The sentence belongs to the first step whose key or kind is `step`, and which has this `outcome`.
   std::string step;
-  std::string says;
-  std::string label;  // marks that step, for example "(a)"
+  std::string outcome;  // "harm", or the outcome of a client's request in the step, such as "ok"; empty: any
+  std::string says;     // words from the step's text; only tests read them, to check that the step proves the sentence
+  std::vector<std::string> introduces;  // in a lesson: the concepts that the pictures show from now on
+  std::string label;                    // marks that step, for example "(a)"
   std::optional<Question> question;
 };
 

@@ -43,7 +43,7 @@ void QuoteFindings(std::vector<DraftStep>& steps, const TraceEvents& events) {
   }
 }
 
-void InsertClue(std::vector<DraftStep>& steps, const Clue& clue) {
+void InsertClue(std::vector<DraftStep>& steps, const Clue& clue, size_t number) {
   // The clue replaces the general sentence about the same snapshot.
   std::erase_if(steps, [&](const DraftStep& step) {
     return step.kind == "snapshot" && step.events == std::vector{clue.moment.event};
@@ -51,6 +51,7 @@ void InsertClue(std::vector<DraftStep>& steps, const Clue& clue) {
   const auto is_earlier = [&](const DraftStep& step) { return step.events.front() <= clue.moment.event; };
   DraftStep& step = *steps.emplace(std::partition_point(steps.begin(), steps.end(), is_earlier));
   step.kind = "clue";
+  step.key = absl::StrCat("clue:", number);
   step.time = step.until = clue.moment.time;
   step.events = {clue.moment.event};
   step.pinned = true;
@@ -135,7 +136,7 @@ std::vector<DraftStep> Narrate(const Experiment& experiment, const TraceEvents& 
   for (DraftStep& step : narration.steps) {
     if (!step.text.empty()) steps.push_back(std::move(step));
   }
-  for (const Clue& clue : clues) InsertClue(steps, clue);
+  for (size_t i = 0; i < clues.size(); ++i) InsertClue(steps, clues[i], i + 1);
   if (!experiment.swarm && !IsForeignRun(events)) QuoteFindings(steps, events);
   return steps;
 }

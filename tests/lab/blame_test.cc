@@ -42,19 +42,25 @@ std::vector<Screen> ScreensAboutHarm(const LabDocument& document) {
   return screens;
 }
 
+// In another run, the harm may have another ordinal number, so any step of the same kind counts.
+bool Proves(const StoryStep& step, const Screen& screen) {
+  const bool is_similar = step.key == screen.step || step.kind == screen.step.substr(0, screen.step.find(':'));
+  return is_similar && step.text.find(screen.says) != std::string::npos;
+}
+
 // Returns a sentence for each harm in `document` that does not need both the faults and the missing protections.
 std::vector<std::string> FalseBlame(LabDocument document) {
   std::vector<std::string> findings;
   if (document.compare.empty()) return findings;
   document.screens = ScreensAboutHarm(document);
-  for (Screen& screen : document.screens) screen.with_protections = true;
   const auto expect_no_harm = [&](const Experiment& experiment, const std::string& condition) {
     LabDocument single_run = document;
     single_run.compare.clear();
     single_run.experiment = experiment;
     const Comparison run = CompareRuns(single_run, RunExperiment);
-    for (size_t i = 0; i < document.screens.size(); ++i) {
-      if (run.screen_rows[i]) findings.push_back(condition + document.screens[i].text);
+    for (const Screen& screen : document.screens) {
+      const auto proves = [&](const StoryStep& step) { return Proves(step, screen); };
+      if (std::ranges::any_of(run.on.story.steps, proves)) findings.push_back(condition + screen.text);
     }
     for (const LabVerdict& verdict : run.on.result.verdicts) {
       if (verdict.checker == document.checker && !verdict.holds()) findings.push_back(condition + verdict.finding.text);

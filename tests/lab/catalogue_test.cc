@@ -11,6 +11,7 @@
 #include "chaos/story/comparison.h"
 #include "lab/run/experiment_runner.h"
 #include "raftly/advanced/protections.h"
+#include "tests/lab/lesson_files.h"
 
 namespace raftly {
 namespace {
@@ -64,7 +65,8 @@ TEST_P(EveryIncident, ShowsWhatItsSentencesSayInAllSeeds) {
     EXPECT_THAT(UnmetExpectation(incident, true, runs.on.result), IsEmpty());
     EXPECT_THAT(UnmetExpectation(incident, false, runs.off->result), IsEmpty());
     for (size_t i = 0; i < document.screens.size(); ++i) {
-      EXPECT_TRUE(runs.screen_rows[i]) << "no step proves: " << document.screens[i].text;
+      ASSERT_TRUE(runs.screen_rows[i]) << "no step proves: " << document.screens[i].text;
+      EXPECT_THAT(test::StepTextOf(runs, i), HasSubstr(document.screens[i].says));
     }
     for (const StoryStep& step : runs.on.story.steps) EXPECT_FALSE(step.bad) << step.text;
     const StoryVerdict& first = runs.off->story.verdicts.front();
@@ -106,6 +108,15 @@ TEST(Catalogue, ParseErrorsNameTheFieldAndItsLine) {
   std::string broken = whole;
   broken.replace(broken.find("\"format\": 1"), 11, "\"format\": 2");
   EXPECT_THAT(error(broken), HasSubstr("field \"experiment.format\" must be 1 (line "));
+}
+
+TEST(Catalogue, ASentenceFindsItsStepByTheOutcomeAndNotByTheWording) {
+  LabDocument document = FindIncident("stale-read")->document;
+  document.screens = {{.step = "op:3", .outcome = "harm", .says = "other words"},
+                      {.with_protections = true, .step = "op:3", .outcome = "harm"},
+                      {.with_protections = true, .step = "op:3", .outcome = "ok"}};
+  EXPECT_THAT(CompareRuns(document, RunExperiment).screen_rows,
+              testing::ElementsAre(testing::Ne(std::nullopt), std::nullopt, std::nullopt));
 }
 
 TEST(Catalogue, AValueThatLooksLikeAConditionStaysInTheLabelOfItsWrite) {

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "chaos/story/comparison.h"
 #include "lab/course/lesson.h"
 #include "tests/support/process.h"
 
@@ -36,6 +37,13 @@ inline std::vector<Lesson> LoadLessons() {
     if (lesson.ok()) lessons.push_back(*lesson);
   }
   return lessons;
+}
+
+// Returns the text of the step to which the screen with this index belongs. Requires: that step has occurred.
+inline std::string StepTextOf(const Comparison& runs, size_t screen) {
+  const ComparisonRow& row = runs.rows[*runs.screen_rows[screen]];
+  const bool is_on = runs.document.screens[screen].with_protections;
+  return is_on ? runs.on.story.steps[*row.on].text : runs.off->story.steps[*row.off].text;
 }
 
 }  // namespace raftly::test

@@ -107,7 +107,8 @@ TEST_P(EveryLesson, EachScreenFindsItsStepAndNoRunGoesBackInTime) {
     const Comparison comparison = CompareRuns(part, RunExperiment);
     for (size_t i = 0; i < part.screens.size(); ++i) {
       const Screen& screen = part.screens[i];
-      ASSERT_TRUE(comparison.screen_rows[i]) << "no step " << screen.step << " says \"" << screen.says << "\"";
+      ASSERT_TRUE(comparison.screen_rows[i]) << "no step " << screen.step << " for: " << screen.text;
+      EXPECT_THAT(test::StepTextOf(comparison, i), testing::HasSubstr(screen.says));
       if (i == 0 || screen.with_protections != part.screens[i - 1].with_protections) continue;
       EXPECT_GE(*comparison.screen_rows[i], *comparison.screen_rows[i - 1]) << screen.text;
     }
@@ -119,7 +120,7 @@ TEST_P(EveryLesson, EachScreenFindsItsStepAndNoRunGoesBackInTime) {
   }
 }
 
-// A screen finds its step only if the step's text contains Screen::says. So these words prove the right answer.
+// The test above checks that the step's text contains Screen::says. So these words prove the right answer.
 TEST_P(EveryLesson, EachQuestionQuotesTheStepThatProvesItsAnswerAndExplainsEveryChoice) {
   for (const LabDocument& part : lesson_.parts) {
     for (size_t i = 0; i < part.screens.size(); ++i) {

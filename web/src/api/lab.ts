@@ -76,13 +76,26 @@ export interface Question {
   feedback?: string[];
 }
 
+// The pictures of the lessons show a concept once a screen has introduced it; disks and tickets only in that lesson.
+export type Concept =
+  | "leader"
+  | "committed"
+  | "follower"
+  | "candidate"
+  | "votes"
+  | "heartbeats"
+  | "timers"
+  | "terms"
+  | "disks"
+  | "tickets"
+  | "protections";
+
 // An explanatory sentence that the author of an experiment has attached to one step of the simulation.
 export interface Screen {
   run: RunName;
   // The key or the kind of the step, such as "op:1" or "election".
   step: string;
-  // Words that the text of the step must contain.
-  says?: string;
+  introduces?: Concept[];
   text: string;
   question?: Question;
 }

@@ -20,3 +20,20 @@ it("a screen plays the steps since the previous screen, but its question shows n
   expect(stepsOfScreen(lesson, 1, false)).toMatchObject({ from: 1, to: 3 });
   expect(stepsOfScreen(lesson, 1, true)).toMatchObject({ from: 0, to: 0, asks: 3 });
 });
+
+it.each([
+  ["leader", /\bleader/i],
+  ["committed", /\bcommit/i],
+  ["follower", /\bfollower/i],
+  ["candidate", /\bcandidate/i],
+  ["votes", /\bvot(e|ing)/i],
+  ["heartbeats", /\bheartbeat/i],
+  ["timers", /\btimeout/i],
+  ["terms", /\bterms?\b/i],
+  ["disks", /\b(memory|sync)/i],
+  ["tickets", /\bticket/i],
+  ["protections", /\bprotection/i],
+] as const)("the first screen that names the concept %s introduces it", (concept, word) => {
+  const screens = LESSONS.flatMap(screensOf).map(({ screen }) => screen);
+  expect(screens.find(({ question, text }) => word.test(`${question?.text} ${text}`))!.introduces).toContain(concept);
+});

@@ -38,25 +38,24 @@ const PLAIN_NAMES = {
 // Returns what a learner knows who has finished the lessons before `lesson`, and has read `screens` of `lesson`.
 export function vocabularyOf(lessons: Lesson[], lesson: Lesson, screens = screensOf(lesson)): Vocabulary {
   const earlier = lessons.slice(0, lessons.indexOf(lesson)).flatMap(screensOf);
-  const textOf = (list: LessonScreen[]) =>
-    list.map(({ screen }) => `${screen.question?.text} ${screen.text}`).join(" ");
-  const [read, readHere] = [textOf([...earlier, ...screens]), textOf(screens)];
+  const conceptsOf = (list: LessonScreen[]) => new Set(list.flatMap(({ screen }) => screen.introduces ?? []));
+  const [known, knownHere] = [conceptsOf([...earlier, ...screens]), conceptsOf(screens)];
   const compares = (protection: string) => lesson.parts.some(({ compare }) => compare?.includes(protection));
   return {
     shop: true,
-    leader: /\bleader/i.test(read),
-    committed: /\bcommit/i.test(read),
-    follower: /\bfollower/i.test(read),
-    candidate: /\bcandidate/i.test(read),
-    votes: /\bvot(e|ing)/i.test(read),
-    heartbeats: /\bheartbeat/i.test(read),
-    timers: /\btimeout/i.test(read),
-    terms: /\bterms?\b/i.test(read) && (lesson.shows?.includes("terms") ?? false),
+    leader: known.has("leader"),
+    committed: known.has("committed"),
+    follower: known.has("follower"),
+    candidate: known.has("candidate"),
+    votes: known.has("votes"),
+    heartbeats: known.has("heartbeats"),
+    timers: known.has("timers"),
+    terms: known.has("terms") && (lesson.shows?.includes("terms") ?? false),
     // These two would only distract in later lessons.
-    disks: /\b(memory|sync)/i.test(readHere),
-    tickets: /\bticket/i.test(readHere),
+    disks: knownHere.has("disks"),
+    tickets: knownHere.has("tickets"),
     reads: compares("read_confirmation"),
-    explained: /\bprotection/i.test(read) ? PLAIN_NAMES : {},
+    explained: known.has("protections") ? PLAIN_NAMES : {},
     noops: compares("current_term_commit") ? "all" : "conflicting",
   };
 }
