@@ -95,6 +95,8 @@ export interface Screen {
   run: RunName;
   // The key or the kind of the step, such as "op:1" or "election".
   step: string;
+  // Words from the text of the step. Only tests read them.
+  says?: string;
   introduces?: Concept[];
   text: string;
   question?: Question;

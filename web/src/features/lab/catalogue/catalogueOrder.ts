@@ -10,6 +10,8 @@ export const ORDERS: [Order, string][] = [
 ];
 
 const CONSTRUCTED = "Constructed examples";
+// The value of `Incident.paper` for a rule that neither the paper nor the thesis has.
+const BEYOND_RAFT = "beyond Raft";
 
 // Compares numbers by value, so that "Raft 5.4.2" comes before "Raft 10".
 const collator = new Intl.Collator("en", { numeric: true });
@@ -23,6 +25,6 @@ export function grouped(incidents: Incident[], order: Order): [string, Incident[
     const headings = order === "rule" ? incident.paper : incident.systems.length > 0 ? incident.systems : [CONSTRUCTED];
     for (const heading of headings) groups.set(heading, [...(groups.get(heading) ?? []), incident]);
   }
-  const last = (heading: string) => heading === CONSTRUCTED || heading.startsWith("beyond");
+  const last = (heading: string) => heading === CONSTRUCTED || heading === BEYOND_RAFT;
   return [...groups].sort(([a], [b]) => Number(last(a)) - Number(last(b)) || collator.compare(a, b));
 }

@@ -6,8 +6,10 @@ import cloudflare from "@lab/incidents/partial-partition.json";
 import { describe, expect, it, vi } from "vitest";
 import { compileEngine, runCommand } from "@/api/engine/wasi";
 import type { Incident, LabDocument, RunName } from "@/api/lab";
+import type { Grade } from "@/api/lessons";
 import type { Story } from "@/api/story";
 import { detailsAfter, screensOf, stepsOfScreen, vocabularyOf } from "@/features/lab/lessons/course";
+import { plainWords } from "@/features/lab/lessons/exercise/plainWords";
 import { LESSONS } from "@/features/lab/lessons/lessons";
 import { describeScene } from "@/features/lab/player/describeScene";
 import { detailsOf, RAFT_DETAILS, withTimers, type Details } from "@/features/lab/player/details";
@@ -20,8 +22,8 @@ vi.mock("@/components/useSize", () => ({ useSize: () => [null, { width: 600 }] }
 vi.setConfig({ testTimeout: 60_000 });
 
 const engine = await compileEngine(readFileSync(new URL("../../../../../lab/engine/lab.wasm.gz", import.meta.url)));
-async function call<Output>(command: string, input = ""): Promise<Output> {
-  const { output, errors } = await runCommand(engine, { args: [command], input }, () => undefined);
+async function call<Output>(command: string, input = "", ...args: string[]): Promise<Output> {
+  const { output, errors } = await runCommand(engine, { args: [command, ...args], input }, () => undefined);
   if (output === "") throw new Error(errors);
   return JSON.parse(output) as Output;
 }
@@ -144,4 +146,19 @@ it("the picture omits the logs, disks and timers that a trace lacks", async () =
   const scene = sceneOf(film.momentOf(0));
   expect(describeScene(scene)).toBe("n1 (follower, term 1). n2 (follower, term 1). n3 (leader, term 1, 3 of 3 votes).");
   expect(wordsOf(scene)).not.toMatch(/disk|memory|stored|client/);
+});
+
+// This test fails if a sentence of the narrator is reworded so that plainWords no longer translates it.
+it.each(LESSONS)("the exercises of $name are told in the words of their pictures", async (lesson) => {
+  const knows = vocabularyOf(LESSONS, lesson);
+  for (const { name, solution } of lesson.exercises) {
+    const grade = await call<Grade>("grade", JSON.stringify(lesson), "--json", "-", name, ...solution);
+    const { on, off } = await tell(grade.document);
+    for (const { text } of [grade, on.outcome, ...on.steps, ...(off?.steps ?? [])]) {
+      const told = plainWords(text, knows);
+      expect.soft(told).not.toMatch(/\b(client|node)/i);
+      if (!knows.disks) expect.soft(told).not.toMatch(/\bpower\b/);
+      if (lesson === LESSONS[0]) expect.soft(told).not.toMatch(/\bterm\b/);
+    }
+  }
 });
