@@ -104,6 +104,23 @@ it("an open question shows the shop's request, but not the answer to that reques
   await shows(screens[index - 1]!.text);
 });
 
+it("a question promises that the picture moves on only if it does", async () => {
+  await open(QUESTION_PATH);
+  await shows("It moves on when you answer");
+  await page.goto(`${server.url}/lab/lesson-${FIRST.name}#screen=${screensOf(FIRST).length}`);
+  await expect.poll(described).toContain("deleted");
+  await shows("Choose an answer to go on");
+  await expect.poll(() => page.getByText("It moves on when you answer").count()).toBe(0);
+});
+
+it("a picture with lists of voters and three entries fits on a small laptop", async () => {
+  await open("/lab/lesson-membership#screen=4", { viewport: { width: 1280, height: 720 } });
+  await lab.press("Show me the answer");
+  await expect.poll(described).toContain("2 of 4 copies");
+  const bottomOf = (element: Element) => element.getBoundingClientRect().bottom;
+  await expect.poll(() => picture().evaluate(bottomOf)).toBeLessThan(await lab.region(/^Screen/).evaluate(bottomOf));
+});
+
 it("a screen plays by itself, and can be paused, stepped through and played again with the keyboard", async () => {
   const index = screensOf(FIRST).findIndex(({ says }) => says?.includes('answers "paid"'));
   await open(`/lab/lesson-${FIRST.name}#screen=${index + 1}`, { reducedMotion: "no-preference" });

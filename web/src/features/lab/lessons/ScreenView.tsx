@@ -51,7 +51,7 @@ export function ScreenView({ current: { screen, part, index }, knows, chosen, on
         details={detailsAfter(story[steps.run]!.steps.slice(0, steps.to + 1), knows)}
         protections={protections}
       />
-      {open && (
+      {open && steps.asks !== steps.to && (
         <p className="mt-1 text-center text-sm font-medium">
           The picture shows the moment before. It moves on when you answer.
         </p>

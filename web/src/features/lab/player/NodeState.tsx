@@ -22,13 +22,13 @@ export function Status({ node: { status, title, tallies, notes } }: { node: Scen
   return (
     <div className="flex flex-col items-center gap-[0.15em] pb-[0.4em] text-center leading-tight">
       <b className={classNames("font-semibold", status !== "absent" && STATUS_COLOR[status])}>{title}</b>
-      {tallies.map(({ have, of, text }) => (
+      {tallies.map(({ isEnough, text }) => (
         <span
           key={text}
           className={classNames(
             PILL,
             "text-[0.85em]",
-            2 * have > of ? "bg-leader text-panel" : "bg-degraded-tint text-candidate ring-1 ring-candidate ring-inset",
+            isEnough ? "bg-leader text-panel" : "bg-degraded-tint text-candidate ring-1 ring-candidate ring-inset",
           )}
         >
           {text}

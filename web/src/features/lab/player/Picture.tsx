@@ -35,7 +35,8 @@ const COMPACT_LINES_PER_WINDOW = 54;
 export function Picture({ scene, flights, t, room, compact, nodeButtons, selectedMessage, onMessage }: PictureProps) {
   const [box, size] = useSize<HTMLDivElement>();
   const wanted = Math.max(WIDTH, scene.nodes[0]?.entries ? LOG_WIDTH * scene.nodes.length : 0);
-  const lines = compact || scene.hasDisks ? COMPACT_LINES_PER_WINDOW : LINES_PER_WINDOW;
+  const isTall = scene.hasDisks || scene.nodes.some(({ voters }) => voters.length > 0);
+  const lines = compact || isTall ? COMPACT_LINES_PER_WINDOW : LINES_PER_WINDOW;
   const fontSize = Math.max(MIN_FONT_PX, Math.min(size.width / wanted, innerHeight / lines));
   const width = Math.max(size.width / fontSize, 20);
   const geometry = useMemo(() => geometryOf(scene, width), [scene, width]);

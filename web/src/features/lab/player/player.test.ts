@@ -83,11 +83,21 @@ it.each([
   ["snapshot-conflict", "off", /draft-8[^.]*conflicts/],
   ["acknowledged-by-index", "off", /order-16[^(]*\(term 1, deleted.*order-17[^(]*\(term 1, deleted/],
   ["figure-8", "off", /(deleted.*){3}/],
-  ["slow-store", "off", /n3 \(leader[^)]*slow network/],
+  ["slow-store", "off", /n3 \(leader[^)]*3 copies, but too late, slow network/],
   ["disk-full", "on", /photo-\d+ =\s<long value>/],
 ] as const)("the last picture of %s (%s) shows what the outcome says", async (name, run, expected) =>
   expect(lastPicture(await incident(name), run)).toMatch(expected),
 );
+
+it("a new leader has no election timer", async () => {
+  const story = await incident("stale-log-elected");
+  const film = new Film(story.off!, detailsOf(story));
+  const elections = film.history.all("role").filter(({ role }) => role === "Leader");
+  const nodes = elections.flatMap(({ position }) => sceneOf(film.momentOf(0, position + 1)).nodes);
+  const timed = nodes.filter(({ deadline }) => deadline !== undefined).map(({ status }) => status);
+  expect(timed).toContain("follower");
+  expect(timed).not.toContain("leader");
+});
 
 it("Cloudflare's incident says how many writes its run confirms", async () => {
   const { acknowledged } = (await incident(cloudflare.name)).off!.trace.summary;
@@ -127,6 +137,8 @@ describe("a screen shows what its text is about:", () => {
     ["a read", "reads", /replies to its heartbeat/, /shop>n2.*n2>n1 ♥.*n1>n2 ✓.*2 of 3 say n2 leads.*n2>shop 80/s],
     ["two lists of voters", "membership", /both lists/, /old voters n1 n2 n3, new voters n1 n2 n3 n4 n5/],
     ["uncounted copies", "figure-8", /Now three of five/, /3 copies, 2\scounted[^\n]*$/],
+    ["copies that may not count", "figure-8", /on three servers again/, /3 copies, but old term[^\n]*$/],
+    ["a sync", "disks", /\*\*sync/, /paid \([^)]*in memory.*paid \(committed\)/s],
     ["a crash", "elections", /the heartbeats stop/, /n3 \(crashed\)/],
     ["repeated ties", "elections", /ends in a tie/, /candidate, term 1.*candidate, term 3/s],
     ["a server that may not vote", "membership", /may not vote until/, /n2 \(no vote/],

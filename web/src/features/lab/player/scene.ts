@@ -190,7 +190,7 @@ function nodeOf(moment: Moment, replayed: ReplayedNode, showsTimers: boolean): S
     title: status === "follower" && isOutside ? membership : titles[status],
     hasNoPower: status === "down" && process === "power_lost",
     term: details.terms && node.up ? node.term : undefined,
-    deadline: showsTimers && node.up && !isSkewed ? node.deadline : undefined,
+    deadline: showsTimers && node.up && status !== "leader" && !isSkewed ? node.deadline : undefined,
     tallies: talliesOf(moment, node),
     notes: notesOf(moment, node),
     voters: status === "absent" ? [] : votersOf(moment, node.id),

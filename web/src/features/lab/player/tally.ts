@@ -2,13 +2,13 @@
 // Apart from the node itself, a peer counts only when its reply has arrived.
 import type { ReplayedNode } from "@/features/lab/diagram/traceReplay";
 import type { LogEntry } from "@/api/traceEvents";
-import { isWrite } from "@/features/lab/player/entries";
+import { callOf, isWrite } from "@/features/lab/player/entries";
 import { entriesIn, isSame, type PlacedEvent } from "@/features/lab/player/history";
 import { isAboutVotes, type Moment } from "@/features/lab/player/moment";
 
 export interface Tally {
   have: number;
-  of: number;
+  isEnough: boolean;
   text: string;
 }
 
@@ -33,6 +33,18 @@ function subjectOf({ history, details, count, since, step }: Moment, node: Repla
   return ["copies", "appended", (request) => (request.prev?.[0] ?? 0) + entriesIn(request).length >= entry[0], entry];
 }
 
+// Says why copies on a majority do not lead to an OK: the leader may not count them, or the client no longer waits.
+function flawOf({ history, count }: Moment, node: ReplayedNode, entry: LogEntry): string | false {
+  const [index, term] = entry;
+  if (term < node.term)
+    return index > node.commit && !history.trace.experiment.off.includes("current_term_commit") && "old term";
+  const call = callOf(history, entry);
+  return (
+    history.last("answer", count, ({ op, position }) => op === call?.op && position > call.position)?.outcome ===
+      "unknown" && "too late"
+  );
+}
+
 // Returns two tallies during a joint configuration, because the old and the new voters each need a majority.
 export function talliesOf(moment: Moment, node: ReplayedNode): Tally[] {
   const { history, count } = moment;
@@ -46,7 +58,7 @@ export function talliesOf(moment: Moment, node: ReplayedNode): Tally[] {
   }
   const tally = (voters: string[], words: string): Tally => {
     const have = voters.filter((id) => supporters.has(id)).length;
-    return { have, of: voters.length, text: `${have} of ${voters.length} ${words}` };
+    return { have, isEnough: 2 * have > voters.length, text: `${have} of ${voters.length} ${words}` };
   };
   const { voters, outgoing } = history.membersOf(node.id, count);
   if (outgoing.length > 0) return [tally(outgoing, "old voters"), tally(voters, "new voters")];
@@ -54,5 +66,7 @@ export function talliesOf(moment: Moment, node: ReplayedNode): Tally[] {
   // The picture shows every copy, also one of which the leader has not heard.
   const holds = ({ id, log }: ReplayedNode) => entry && voters.includes(id) && log.some((own) => isSame(own, entry));
   const [copies, counted] = [history.replay.after(count).filter(holds).length, tally(voters, what)];
+  const flaw = counted.isEnough && entry && flawOf(moment, node, entry);
+  if (flaw) return [{ ...counted, isEnough: false, text: `${copies} copies, but ${flaw}` }];
   return [copies > counted.have ? { ...counted, text: `${copies} copies, ${counted.have}\u00a0counted` } : counted];
 }
