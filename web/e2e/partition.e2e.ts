@@ -2,6 +2,7 @@
 import type { Browser } from "playwright-core";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from "vitest";
 import type { Health } from "../src/api/health";
+import type { Members } from "../src/api/types";
 import { TestCluster } from "./support/cluster";
 import { Dashboard, launch } from "./support/dashboard";
 import { eventually } from "./support/eventually";
@@ -62,6 +63,11 @@ it.each([
 });
 
 it("shows a partition that began and ended before the page was opened", async () => {
+  // The first leader appends entries until it has recorded every incarnation. They would add to the follower's lag.
+  await eventually("all nodes have the complete list of members", async () => {
+    const { index, members } = await cluster.get<Members>("/api/cluster/members", leader);
+    return members.every(({ incarnation, match_index = 0 }) => incarnation !== "" && match_index >= index);
+  });
   cluster.relayTo(follower, "grpc").cut();
   for (let i = 0; i < 30; ++i) await cluster.send("PUT", `/keys/k${i}`, { value: "v" }, leader);
   const recorded = async (text: string) =>
