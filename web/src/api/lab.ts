@@ -32,6 +32,7 @@ export interface Action {
   retries?: number;
 }
 
+// The page passes on further fields unchanged. chaos/trace/experiment.h describes them.
 export interface Experiment {
   format: number;
   incident?: string;
@@ -48,21 +49,10 @@ export interface Experiment {
   latency_ms?: number;
   // Whether the trace reports election timers, nextIndex and matchIndex.
   trace_cores?: boolean;
-  snapshot_bytes?: number;
-  keep_bytes?: number;
-  scrub_ms?: number;
   entries_per_append?: number;
   appends_in_flight?: number;
   // If set, the simulator adds random clients and faults to the run, and generates them from this seed.
   swarm?: number;
-  // The simulator numbers the random faults that it generates. It skips the faults whose numbers are listed here.
-  skipped_faults?: number[];
-  // Further fields of random runs, which the page passes on unchanged. chaos/trace/experiment.h describes them.
-  faults_end_ms?: number;
-  simplified?: string[];
-  operations?: { at_ms: number; client: number }[];
-  variant?: number;
-  members?: "always" | "never";
   off: string[];
   actions: Action[];
 }
