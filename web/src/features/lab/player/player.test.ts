@@ -89,6 +89,17 @@ it.each([
   expect(lastPicture(await incident(name), run)).toMatch(expected),
 );
 
+it.each([
+  ["disk-full", /they refuse writes/, /^(?!.*copies).*Result: Refused/],
+  ["bit-flip-in-memory", /saves its data/, /n3 \([^)]*saves a snapshot/],
+  ["single-server-change", /refuses changes/, /n1 \(leader[^)]*refuses the change/],
+])("the picture of %s shows the sentence %s", async (name, sentence, expected) => {
+  const story = await incident(name);
+  const { run, row } = story.screens.find(({ text }) => sentence.test(text))!;
+  const moment = new Film(story[run]!, detailsOf(story)).momentOf(story.rows[row!]![run]!);
+  expect(describeScene(sceneOf(moment))).toMatch(expected);
+});
+
 it("a new leader has no election timer", async () => {
   const story = await incident("stale-log-elected");
   const film = new Film(story.off!, detailsOf(story));

@@ -81,7 +81,10 @@ function noteOn(event: TraceEvent, { details, step }: Moment): Note | false {
     case "repair":
       if (event.what === "found") return { text: "finds corrupt data", bad: true };
       return event.what === "done" && { text: "has repaired its data" };
+    case "change":
+      return event.outcome === "refused" && { text: "refuses the change" };
     case "snapshot":
+      if (event.what === "taken") return step?.kind === "snapshot" && { text: "saves a snapshot" };
       return event.what === "installed" && { text: "gets a snapshot" };
     default:
       return false;

@@ -29,7 +29,9 @@ function subjectOf({ history, details, count, since, step }: Moment, node: Repla
     return details.reads && [`say ${node.id} leads`, "appended", isBetween];
   }
   const entry = node.log.findLast(isWrite);
-  if (!entry || !(isCurrent || entry[0] > node.commit || step?.kind === "commit")) return false;
+  // A refused write has no entry, so the last entry belongs to another request.
+  const isRequested = isCurrent && answer?.outcome !== "refused";
+  if (!entry || !(isRequested || entry[0] > node.commit || step?.kind === "commit")) return false;
   return ["copies", "appended", (request) => (request.prev?.[0] ?? 0) + entriesIn(request).length >= entry[0], entry];
 }
 
