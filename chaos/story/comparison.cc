@@ -60,9 +60,13 @@ size_t RowOfStep(const Comparison& comparison, const ToldRun& run, size_t step) 
 bool HasOutcome(const ToldRun& run, const StoryStep& step, const std::string& outcome) {
   if (outcome.empty()) return true;
   if (outcome == "harm") return step.bad;
-  return std::ranges::any_of(run.result.events, [&](const TraceEvent& event) {
-    return std::ranges::count(step.events, event.position) > 0 && event.Get(field::kOutcome) == outcome;
-  });
+  for (const TraceEvent& event : run.result.events) {
+    if (std::ranges::count(step.events, event.position) == 0) continue;
+    // A client that finds no leader gives up by itself, so no node has refused its request.
+    if (event.type == EventType::kCall && !event.Has(field::kNode)) return false;
+    if (event.Get(field::kOutcome) == outcome) return true;
+  }
+  return false;
 }
 
 // Finds the step that the sentence `screen` describes, and returns its row in the table that compares both runs. Copies
