@@ -10,6 +10,8 @@
 namespace raftly {
 namespace {
 
+absl::Status UnwantedError() { return absl::CancelledError("nobody waits for the backup any more"); }
+
 // Calls begin(done), and waits for the result as long as the backup is wanted.
 template <class Value, class Begin>
 absl::StatusOr<Value> AwaitWhile(absl::FunctionRef<bool()> is_wanted, Begin begin) {
@@ -19,7 +21,7 @@ absl::StatusOr<Value> AwaitWhile(absl::FunctionRef<bool()> is_wanted, Begin begi
   while (is_wanted()) {
     if (future.wait_for(std::chrono::milliseconds(50)) == std::future_status::ready) return future.get();
   }
-  return absl::CancelledError("nobody waits for the backup any more");
+  return UnwantedError();
 }
 
 absl::Status CopyState(FileSystem& files, RaftNode& node, const std::string& path,
@@ -47,6 +49,19 @@ absl::Status CopyState(FileSystem& files, RaftNode& node, const std::string& pat
   return status.ok() ? (*copy)->Sync() : status;
 }
 
+// Reads the file back, and checks all of its checksums.
+absl::Status VerifyCopy(FileSystem& files, const std::string& path, absl::FunctionRef<bool()> is_wanted) {
+  SnapshotDecoder decoder(path);
+  for (uint64_t offset = 0; is_wanted(); offset += kMaxSnapshotBlockBytes) {
+    const absl::StatusOr<std::string> bytes = files.ReadPart(path, offset, kMaxSnapshotBlockBytes);
+    if (!bytes.ok()) return bytes.status();
+    absl::Status status = decoder.Feed(*bytes, [](std::string_view) { return absl::OkStatus(); });
+    if (!status.ok()) return status;
+    if (bytes->size() < kMaxSnapshotBlockBytes) return decoder.Finish();
+  }
+  return UnwantedError();
+}
+
 }  // namespace
 
 absl::Status WriteBackup(FileSystem& files, RaftNode& node, const std::string& path,
@@ -55,6 +70,7 @@ absl::Status WriteBackup(FileSystem& files, RaftNode& node, const std::string& p
   if (!part.ok()) return part.status();
   const std::string& temporary = (*part)->path();
   absl::Status status = CopyState(files, node, temporary, is_wanted);
+  if (status.ok()) status = VerifyCopy(files, temporary, is_wanted);
   if (status.ok()) status = (*part)->CheckStillOurs();
   if (status.ok()) status = files.Rename(temporary, path);
   if (!status.ok()) return status;

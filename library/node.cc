@@ -2,6 +2,7 @@
 
 #include <atomic>
 #include <future>
+#include <set>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -22,6 +23,7 @@
 #include "raft/node/change_checks.h"
 #include "raft/state/errors.h"
 #include "raft/storage/node_id.h"
+#include "raft/storage/partial_backup.h"
 #include "raftly/advanced/adapter.h"
 #include "raftly/advanced/check.h"
 #include "transport/grpc/grpc_credentials.h"
@@ -203,6 +205,8 @@ class RunningNode final : public Node, private NodeObserver {
   void TryChange(const Handle<absl::Status>& request, std::shared_ptr<RaftNode::MembersChange> change, Time asked_at);
   void BeginTransfer(const NodeId& to, Duration timeout, Callback<Text> done);
   void BeginBackup(const std::string& path, Duration timeout, Callback<absl::Status> done);
+  bool ClaimBackupPath(const std::string& path);
+  void ReleaseBackupPath(const std::string& path);
 
   void Fail(const absl::Status& why);
   Logger::Sink LogSink();
@@ -217,6 +221,7 @@ class RunningNode final : public Node, private NodeObserver {
   std::atomic<int> queued_log_lines_ = 0;
   mutable Mutex mutex_;
   absl::Status error_ ABSL_GUARDED_BY(mutex_);
+  std::set<std::string> backup_paths_ ABSL_GUARDED_BY(mutex_);  // of the backups that have no result yet
 
   ThreadLoop callbacks_{"raftly-callback"};
   ThreadLoop leading_{"raftly-leading"};
@@ -515,8 +520,24 @@ void RunningNode::BeginTransfer(const NodeId& to, Duration timeout, Callback<Tex
                             [this, request](Text leader) { requests_.Finish(request, std::move(leader)); });
 }
 
+// The backups of one node run one after the other, so the lock of the file refuses only those of other nodes.
+bool RunningNode::ClaimBackupPath(const std::string& path) {
+  MutexLock lock(mutex_);
+  return backup_paths_.insert(path).second;
+}
+
+void RunningNode::ReleaseBackupPath(const std::string& path) {
+  MutexLock lock(mutex_);
+  backup_paths_.erase(path);
+}
+
 void RunningNode::BeginBackup(const std::string& path, Duration timeout, Callback<absl::Status> done) {
-  const Handle<absl::Status> request = requests_.Begin(timeout, std::move(done));
+  if (!ClaimBackupPath(path)) return done(BackupIsRunningError(path));
+  const Handle<absl::Status> request =
+      requests_.Begin<absl::Status>(timeout, [this, path, done = std::move(done)](absl::Status status) mutable {
+        ReleaseBackupPath(path);
+        done(std::move(status));
+      });
   WhenCurrent(request, [this, request, path] {
     backups_.Post([this, request, path] {
       const absl::Status status =

@@ -19,6 +19,10 @@
 
 namespace raftly {
 
+inline absl::Status BackupIsRunningError(const std::string& backup) {
+  return absl::FailedPreconditionError(backup + ": another backup to this file is running");
+}
+
 // Owns the file "<backup>.part". Write the backup to path(), and rename it while this object exists. The destructor
 // deletes the file unless it was renamed.
 class PartialBackup {
@@ -34,8 +38,7 @@ class PartialBackup {
     const bool locked = flock(part->fd_, LOCK_EX | LOCK_NB) == 0;
     if (!locked && errno != EWOULDBLOCK) return part->WriteError();
     // The other backup may have renamed the file between our open and our lock. The file is then its result.
-    if (!locked || !part->IsStillAtPath())
-      return absl::FailedPreconditionError(backup + ": another backup to this file is running");
+    if (!locked || !part->IsStillAtPath()) return BackupIsRunningError(backup);
     part->owned_ = true;
     // Ignore an error, because some file systems have no permissions.
     fchmod(part->fd_, 0600);

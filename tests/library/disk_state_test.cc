@@ -1,5 +1,6 @@
 // A state on disk: resuming, compaction, and files that do not match the log.
 #include <filesystem>
+#include <fstream>
 
 #include "tests/cluster/support/small_disk.h"
 #include "tests/library/cluster.h"
@@ -126,6 +127,32 @@ TEST_F(DiskState, BackupFailsBeforeItFillsADisk) {
   StartCluster({"b"});
   EXPECT_TRUE(Fails(node("b").Backup(disk.path() + "/backup", kTimeout), Code::kResourceExhausted, "free bytes"));
   EXPECT_FALSE(std::filesystem::exists(disk.path() + "/backup"));
+}
+
+TEST_F(DiskState, BackupThatIsDamagedWhileItIsWrittenReplacesNothing) {
+  struct DamagesItsBackup : DiskStateMachine {
+    absl::StatusOr<Records> Open(std::shared_ptr<Storage>) override { return Records(); }
+    absl::Status Apply(Batch& batch) override {
+      batch.ChangedRecords();
+      return absl::OkStatus();
+    }
+    absl::Status Sync() override { return absl::OkStatus(); }
+    absl::StatusOr<Exporter> Save() override {
+      return [this](size_t bytes, std::string& out) -> absl::StatusOr<bool> {
+        out.append(bytes, 'x');
+        if (std::filesystem::is_empty(part)) return true;
+        std::fstream(part).seekp(10'000) << "damage";
+        return false;
+      };
+    }
+    absl::StatusOr<Records> Load(const std::string&) override { return Records(); }
+    std::string part;
+  } machine;
+  machine.part = Path("backup.part");
+  std::ofstream(Path("backup")) << "earlier";
+  const std::unique_ptr<Node> a = Node::Start(options("a"), machine).value();
+  ASSERT_TRUE(Fails(a->Backup(Path("backup"), kTimeout), Code::kDataLoss, "corrupt"));
+  EXPECT_EQ(ReadFile(Path("backup")), "earlier");
 }
 
 TEST_F(DiskState, ApplyThatIgnoresTheRecordsStopsTheNode) {

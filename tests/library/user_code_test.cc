@@ -91,6 +91,21 @@ TEST_F(SlowCode, DeadlinesHoldWhileApplyIsBlocked) {
   EXPECT_EQ(Text("a"), "x;");
 }
 
+TEST_F(SlowCode, SecondBackupToTheSameFileIsRefusedOnEveryNode) {
+  StartCluster({"a", "b", "c"});
+  Write("x");
+  const NodeId slow = Follower();
+  probe(slow).Set("Save", Fault::kBlock);
+  Outcome<absl::Status> first;
+  node(slow).Backup(Path("backup"), 1h, first.callback());
+  ASSERT_TRUE(Eventually([&] { return probe(slow).calls("Save") > 0; }));
+  for (const char* name : {"a", "b", "c"})
+    EXPECT_TRUE(Fails(node(name).Backup(Path("backup"), kTimeout), Code::kFailedPrecondition, "another backup"));
+  probe(slow).Clear();
+  EXPECT_EQ(first.Wait(), absl::OkStatus());
+  EXPECT_EQ(node(slow).Backup(Path("backup"), kTimeout), absl::OkStatus());
+}
+
 TEST_F(SlowCode, DeadlinesHoldWhileAReaderIsBlocked) {
   StartCluster({"a"});
   node("a").Read(kTimeout, [block = Blocker("a")](const absl::Status&) { block(); });
