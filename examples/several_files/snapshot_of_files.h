@@ -1,6 +1,7 @@
 // Save and Load for a DiskStateMachine whose state consists of several files. docs/library.md explains the pattern.
 //
-// A snapshot is one file after the other. Each begins with a line that has its size and its name, such as "5 index".
+// A snapshot is one file after the other. Each is followed by a line break, its size and its name, such as "\n5 index".
+// So Load can unpack the last file first and shorten the snapshot, and needs no room for a second copy of the state.
 #pragma once
 
 #include <algorithm>
@@ -53,36 +54,43 @@ inline absl::StatusOr<raftly::DiskStateMachine::Exporter> ExportFiles(std::share
   return [storage, files](size_t limit, std::string& out) mutable -> absl::StatusOr<bool> {
     if (files.empty()) return false;
     Part& file = files.front();
-    if (file.offset == 0) absl::StrAppend(&out, file.size, " ", file.name, "\n");
     const absl::StatusOr<std::string> bytes = Take(*storage, file, std::max<size_t>(limit, 1));
     if (!bytes.ok()) return bytes.status();
     out += *bytes;
-    if (file.size == 0) files.pop_front();
+    if (file.size > 0) return true;
+    absl::StrAppend(&out, "\n", file.offset, " ", file.name);
+    files.pop_front();
     return !files.empty();
   };
 }
 
-// Copies the first file in `rest` out of the snapshot, durably.
-inline absl::Status UnpackFile(raftly::Storage& storage, Part& rest) {
-  const absl::StatusOr<std::string> start = storage.Read(rest.name, rest.offset, kMaxLineBytes);
-  if (!start.ok()) return start.status();
-  const size_t space = start->find(' '), end = start->find('\n');
-  uint64_t size = 0;
-  if (end == std::string::npos || space > end || !absl::SimpleAtoi(start->substr(0, space), &size) ||
-      size > rest.size - (end + 1)) {
-    return absl::DataLossError("the snapshot is not a sequence of files");
-  }
-  const std::string name = start->substr(space + 1, end - space - 1);
-  rest.offset += end + 1;
-  rest.size -= end + 1;
-
+// Creates the file `name` with the bytes of `part`, durably.
+inline absl::Status Copy(raftly::Storage& storage, Part part, const std::string& name) {
   if (absl::Status status = storage.Truncate(name, 0); !status.ok()) return status;
-  for (uint64_t copied = 0; copied < size; copied += kCopyBytes) {
-    const absl::StatusOr<std::string> bytes = Take(storage, rest, std::min(kCopyBytes, size - copied));
+  for (uint64_t copied = 0; part.size > 0; copied += kCopyBytes) {
+    const absl::StatusOr<std::string> bytes = Take(storage, part, kCopyBytes);
     if (!bytes.ok()) return bytes.status();
     if (absl::Status status = storage.Write(name, copied, *bytes); !status.ok()) return status;
   }
   return storage.Sync(name);
+}
+
+// Moves the last file out of the snapshot, which has `size` bytes. Returns the size of the rest.
+inline absl::StatusOr<uint64_t> UnpackLastFile(raftly::Storage& storage, uint64_t size) {
+  const uint64_t tail_offset = size - std::min(size, kMaxLineBytes);
+  const absl::StatusOr<std::string> tail = storage.Read(kLoading, tail_offset, kMaxLineBytes);
+  if (!tail.ok()) return tail.status();
+  const size_t line = tail->rfind('\n'), space = tail->find(' ', line);
+  uint64_t file_size = 0;
+  if (space == std::string::npos || !absl::SimpleAtoi(tail->substr(line, space - line), &file_size) ||
+      file_size > tail_offset + line) {
+    return absl::DataLossError("the snapshot is not a sequence of files");
+  }
+  const uint64_t rest = tail_offset + line - file_size;
+  absl::Status status = Copy(storage, {.name = kLoading, .offset = rest, .size = file_size}, tail->substr(space + 1));
+  if (status.ok()) status = storage.Truncate(kLoading, rest);
+  if (!status.ok()) return status;
+  return rest;
 }
 
 inline absl::Status RemoveAllExcept(raftly::Storage& storage, const std::string& kept) {
@@ -95,23 +103,21 @@ inline absl::Status RemoveAllExcept(raftly::Storage& storage, const std::string&
   return absl::OkStatus();
 }
 
-// Call this first in Open. If a crash interrupts it, the next call starts over.
-inline absl::Status FinishLoad(raftly::Storage& storage) {
-  const absl::StatusOr<uint64_t> size = storage.Size(kLoading);
-  if (absl::IsNotFound(size.status())) return absl::OkStatus();
-  if (!size.ok()) return size.status();
-
-  absl::Status status = RemoveAllExcept(storage, kLoading);
-  Part rest{.name = kLoading, .size = *size};
-  while (status.ok() && rest.size > 0) status = UnpackFile(storage, rest);
-  return status.ok() ? storage.Remove(kLoading) : status;
+// Call this in Load, after closing the database.
+inline absl::Status LoadFiles(raftly::Storage& storage, const std::string& snapshot) {
+  if (absl::Status status = storage.Rename(snapshot, kLoading); !status.ok()) return status;
+  if (absl::Status status = RemoveAllExcept(storage, kLoading); !status.ok()) return status;
+  absl::StatusOr<uint64_t> rest = storage.Size(kLoading);
+  while (rest.ok() && *rest > 0) rest = UnpackLastFile(storage, *rest);
+  return rest.ok() ? storage.Remove(kLoading) : rest.status();
 }
 
-// Call this in Load, after closing the database. A crash before the rename keeps the old state, and a later one the
-// new.
-inline absl::Status LoadFiles(raftly::Storage& storage, const std::string& snapshot) {
-  const absl::Status status = storage.Rename(snapshot, kLoading);
-  return status.ok() ? FinishLoad(storage) : status;
+// Call this first in Open. After a crash in Load, it leaves an empty state, and the node calls Load again.
+inline absl::Status DiscardUnfinishedLoad(raftly::Storage& storage) {
+  absl::Status status = storage.Size(kLoading).status();
+  if (absl::IsNotFound(status)) return absl::OkStatus();
+  if (status.ok()) status = RemoveAllExcept(storage, kLoading);
+  return status.ok() ? storage.Remove(kLoading) : status;
 }
 
 }  // namespace several_files

@@ -2,9 +2,12 @@
 #include <gmock/gmock.h>
 
 #include <iomanip>
+#include <map>
 #include <sstream>
 
 #include "absl/strings/str_format.h"
+#include "chaos/env/sim_disk.h"
+#include "chaos/sim/state_files.h"
 #include "examples/several_files/snapshot_of_files.h"
 #include "raftly/sim/gtest.h"
 
@@ -13,11 +16,12 @@ namespace {
 
 class CounterInFiles : public DiskStateMachine {
  public:
-  explicit CounterInFiles(bool finishes_load) : finishes_load_(finishes_load) {}
+  explicit CounterInFiles(bool discards_load) : discards_load_(discards_load) {}
 
   absl::StatusOr<Records> Open(std::shared_ptr<Storage> storage) override {
     storage_ = std::move(storage);
-    absl::Status status = finishes_load_ ? several_files::FinishLoad(*storage_) : storage_->Remove("loading");
+    absl::Status status =
+        discards_load_ ? several_files::DiscardUnfinishedLoad(*storage_) : storage_->Remove("loading");
     if (status.ok()) status = storage_->Remove("next");
     if (!status.ok()) return status;
     return ReadFiles();
@@ -65,7 +69,7 @@ class CounterInFiles : public DiskStateMachine {
     return records_;
   }
 
-  const bool finishes_load_;
+  const bool discards_load_;
   std::shared_ptr<Storage> storage_;
   Records records_;
   size_t next_file_ = 0;
@@ -73,9 +77,9 @@ class CounterInFiles : public DiskStateMachine {
 
 class FilesSimulation : public sim::Application<CounterInFiles> {
  public:
-  explicit FilesSimulation(bool finishes_load) : finishes_load_(finishes_load) {}
+  explicit FilesSimulation(bool discards_load) : discards_load_(discards_load) {}
   std::unique_ptr<CounterInFiles> NewStateMachine() override {
-    return std::make_unique<CounterInFiles>(finishes_load_);
+    return std::make_unique<CounterInFiles>(discards_load_);
   }
   uint64_t Digest(const CounterInFiles& counter) override { return counter.count; }
   sim::Request NextRequest(Random&, const sim::Client&) override { return sim::Request::Write("increment"); }
@@ -83,14 +87,32 @@ class FilesSimulation : public sim::Application<CounterInFiles> {
   size_t ExpectedSnapshotBytes() override { return 1000; }
 
  private:
-  const bool finishes_load_;
+  const bool discards_load_;
 };
 
 TEST(SeveralFiles, SurviveCrashes) {
   EXPECT_TRUE(sim::SeedsPass(sim::FactoryOf<FilesSimulation>(true), {.last_seed = 5, .pages = ""}));
 }
 
-TEST(SeveralFiles, OpenMustFinishAnInterruptedLoad) {
+TEST(SeveralFiles, LoadNeedsRoomOnlyForTheLargestFile) {
+  const std::map<std::string, std::string> files = {
+      {"a", std::string(3000, 'a')}, {"b c", std::string(3000, '\n')}, {"d", std::string(2000, 'd')}, {"empty", ""}};
+  const auto sender = NewSimStorage(std::make_shared<SimDisk>(DiskSettings{}, /*seed=*/0));
+  for (const auto& [name, contents] : files) ASSERT_EQ(sender->Write(name, 0, contents), absl::OkStatus());
+  std::string snapshot;
+  for (auto exporter = several_files::ExportFiles(sender).value(); exporter(700, snapshot).value();) continue;
+  const auto disk = std::make_shared<SimDisk>(DiskSettings{}, /*seed=*/0);
+  const auto receiver = NewSimStorage(disk);
+  ASSERT_EQ(receiver->Write("snapshot", 0, snapshot), absl::OkStatus());
+  disk->SetCapacity(snapshot.size() + 3000);
+
+  ASSERT_EQ(several_files::LoadFiles(*receiver, "snapshot"), absl::OkStatus());
+
+  EXPECT_EQ(receiver->List().value(), sender->List().value());
+  for (const auto& [name, contents] : files) EXPECT_EQ(receiver->Read(name, 0, 1 << 20).value(), contents);
+}
+
+TEST(SeveralFiles, OpenMustDiscardAnInterruptedLoad) {
   std::ostringstream out;
   sim::RunSeeds(sim::FactoryOf<FilesSimulation>(false), {.last_seed = 100, .shrink = false, .pages = ""}, out);
   EXPECT_THAT(out.str(), testing::HasSubstr("stored state:"));
