@@ -40,14 +40,23 @@ int64_t CurrentSampleTimestamp() {
 }
 
 HistoryEvent TermBegan(Term term, const NodeId& candidate) {
-  return {"term_began", candidate, absl::StrCat("Term ", term.value, " began: ", candidate, " asked for votes.")};
+  return {.type = "term_began",
+          .node = candidate,
+          .text = absl::StrCat("Term ", term.value, " began: ", candidate, " asked for votes."),
+          .term = term.value};
+}
+
+HistoryEvent LeaderElectedIn(Term term, const NodeId& leader) {
+  return {.type = "leader_elected",
+          .node = leader,
+          .text = absl::StrCat(leader, " became the leader of term ", term.value, "."),
+          .term = term.value};
 }
 
 // Returns the history's entry for a Raft event on the node `self`, or nullopt if operators need not know of the event.
 std::optional<HistoryEvent> DescribeForHistory(const NodeId& self, const CoreEvent& event) {
   if (const auto* role = std::get_if<RoleChanged>(&event)) {
-    if (role->to == Role::kLeader)
-      return {{"leader_elected", self, absl::StrCat(self, " became the leader of term ", role->term.value, ".")}};
+    if (role->to == Role::kLeader) return LeaderElectedIn(role->term, self);
     if (role->from != Role::kLeader) return std::nullopt;
     return {{"leader_stepped_down", self,
              absl::StrCat(self, " stopped being the leader: ", std::string(ToString(role->reason)), ".")}};
@@ -59,8 +68,7 @@ std::optional<HistoryEvent> DescribeForHistory(const NodeId& self, const CoreEve
   // Followers record an election too, so that the event survives a crash of the leader.
   if (const auto* change = std::get_if<LeaderChanged>(&event); change && !change->leader.empty()) {
     if (change->leader == self) return std::nullopt;
-    return {{"leader_elected", change->leader,
-             absl::StrCat(change->leader, " became the leader of term ", change->term.value, ".")}};
+    return LeaderElectedIn(change->term, change->leader);
   }
   if (const auto* installed = std::get_if<SnapshotInstalled>(&event)) {
     return {{"snapshot_installed", self,

@@ -2443,6 +2443,7 @@ components:
           type: integer
           format: int64
           description: only for `problem_began`; when the problem began, which may be before `timestamp`, when it was found
+        term: { type: integer, format: int64, description: 'only for `term_began` and `leader_elected`' }
         reported_by:
           type: array
           items: { $ref: '#/components/schemas/NodeId' }

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <map>
 #include <set>
+#include <tuple>
 #include <vector>
 
 #include "base/clock.h"
@@ -51,7 +52,8 @@ JsonFields EventFields(const HistoryEvent& event) {
       .Text("severity", ToString(event.severity))
       .Text("kind", event.kind)
       .Text("text", event.text)
-      .NumberIfAny("since", event.since_ms);
+      .NumberIfAny("since", event.since_ms)
+      .NumberIfAny("term", event.term);
 }
 
 std::string SampleJson(const HistorySample& sample) {
@@ -75,7 +77,8 @@ HistoryEvent ReadHistoryEvent(const JsonObject& object) {
                      .text = object.Get<std::string>("text"),
                      .kind = object.Get<std::string>("kind"),
                      .timestamp_ms = object.GetInRange<int64_t>("timestamp", 0, INT64_MAX),
-                     .since_ms = object.GetInRange<int64_t>("since", 0, INT64_MAX, 0)};
+                     .since_ms = object.GetInRange<int64_t>("since", 0, INT64_MAX, 0),
+                     .term = object.GetInRange<uint64_t>("term", 0, UINT64_MAX, 0)};
   for (const Severity severity : {Severity::kWarning, Severity::kCritical}) {
     if (object.Get<std::string>("severity") == ToString(severity)) event.severity = severity;
   }
@@ -120,12 +123,13 @@ std::vector<MergedEvent> WithoutDuplicates(std::vector<MergedEvent> events) {
   std::stable_sort(events.begin(), events.end(),
                    [](const auto& a, const auto& b) { return a.event.timestamp_ms < b.event.timestamp_ms; });
   std::vector<MergedEvent> merged;
-  std::map<std::string, size_t> elections;  // maps the text of an election to its position in `merged`
+  std::map<std::tuple<std::string, NodeId, uint64_t>, size_t> elections;  // positions in `merged`
   for (MergedEvent& next : events) {
     const NodeId& reporter = *next.reported_by.begin();
-    // A node that was cut off learns of an election much later. The text names the term, so it is the same election.
-    if (next.event.type == "leader_elected" || next.event.type == "term_began") {
-      const auto [first, is_new] = elections.try_emplace(next.event.text, merged.size());
+    // A node that was cut off learns of an election much later. The term shows that it is the same election.
+    if (next.event.term != 0) {
+      const auto [first, is_new] =
+          elections.try_emplace({next.event.type, next.event.node, next.event.term}, merged.size());
       if (is_new) merged.push_back({std::move(next.event), {}});
       merged[first->second].reported_by.insert(reporter);
       continue;

@@ -23,6 +23,7 @@ struct HistoryEvent {
   std::string kind = {};     // the kind of the problem that has begun or ended; empty for other events
   int64_t timestamp_ms = 0;  // Unix time; RecentHistory::Add replaces 0 with the current time
   int64_t since_ms = 0;      // when the problem that was found at `timestamp_ms` began; 0 for other events
+  uint64_t term = 0;         // of an election; 0 for other events
 };
 
 // The measurements of one node for one interval of RecentHistory::kSampleInterval.

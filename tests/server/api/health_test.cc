@@ -342,11 +342,11 @@ TEST(RecentHistory, EventOfSeveralNodesIsMergedButARepeatedEventIsNot) {
 TEST(RecentHistory, ElectionAppearsOnceAlthoughANodeLearnsOfItLate) {
   const auto history_of = [](const NodeId& node, int64_t at) {
     RecentHistory history(node);
-    history.Add(Time(), {.type = "leader_elected", .text = "term 2", .timestamp_ms = at});
+    history.Add(Time(), {.type = "leader_elected", .text = "words of " + node, .timestamp_ms = at, .term = 2});
     return history.ToJson(Time(), 0);
   };
   EXPECT_THAT(MergeHistories({{"node1", history_of("node1", 60'000)}, {"node2", history_of("node2", 1'000)}}, 70'000),
-              HasSubstr(R"("text":"term 2","reported_by":["node1","node2"]}],"nodes")"));
+              HasSubstr(R"("text":"words of node2","term":2,"reported_by":["node1","node2"]}],"nodes")"));
 }
 
 TEST(DescribeFaults, OppositeRulesWithTheSameActionAreOneFault) {
