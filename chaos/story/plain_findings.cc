@@ -236,9 +236,13 @@ void ExplainReport(Finding& finding, const TraceEvents& events) {
   const std::optional<ViewEntry> entry = EntryNamedBy(finding, events);
   finding.headline = absl::StrReplaceAll(Printable(FillIn(words, violation)),
                                          {{"{entry}", NameOfEntry(entry, violation.index.value)}});
-  const std::string command = entry ? entry->command : absl::StrCat("put ", violation.key, "=", violation.actual);
   const std::vector<TracedOperation> operations = OperationsOf(events);
-  const auto wrote_entry = [&](const TracedOperation& one) { return one.call->Get(field::kText) == command; };
+  const auto wrote_entry = [&](const TracedOperation& one) {
+    const TraceEvent& call = *one.call;
+    if (entry) return call.Get(field::kText) == entry->command;
+    return call.Get(field::kDo) == "put" && call.Get(field::kKey) == violation.key &&
+           call.Get(field::kValue) == violation.actual;
+  };
   // If several clients have sent the same command, the trace does not say whose command the entry holds.
   if (std::count_if(operations.begin(), operations.end(), wrote_entry) != 1) return;
   std::vector<size_t> evidence;

@@ -5,7 +5,6 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "absl/strings/strip.h"
 
 namespace raftly {
 
@@ -26,8 +25,7 @@ std::string AsSentence(std::string clause) {
 }
 
 std::string WriteLabel(const std::string& label, const std::string& command) {
-  // The writes of lab/adapter have no label.
-  return label.empty() ? Shortened(std::string(absl::StripPrefix(command, "put "))) : label;
+  return label.empty() ? Shortened(command) : label;
 }
 
 Paragraph::Sentence& Paragraph::FindOrAdd(const std::string& singular, const std::string& plural) {

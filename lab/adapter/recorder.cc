@@ -9,16 +9,18 @@
 namespace raftly::foreign {
 namespace {
 
+std::string LabelOfWrite(CommandId command) { return absl::StrCat("x=", command); }
 std::string CommandText(CommandId command) {
-  return command == kNoCommand ? "a no-op" : absl::StrCat("put x=", command);
+  return command == kNoCommand ? "a no-op" : "put " + LabelOfWrite(command);
 }
 
 field::Json EntriesAfter(const WholeLog& log, size_t index) {
   auto entries = field::Json::array();
   for (; index < log.size(); ++index) {
     const ReportedEntry entry = log[index].value_or(ReportedEntry());
-    entries.push_back({index + 1, entry.term, CommandText(entry.command)});
-    if (entry.command == kNoCommand) entries.back().push_back(EntryKind::kNoOp);
+    const EntryKind kind = entry.command == kNoCommand ? EntryKind::kNoOp : EntryKind::kWrite;
+    entries.push_back({index + 1, entry.term, CommandText(entry.command), kind});
+    if (kind == EntryKind::kWrite) entries.back().push_back(LabelOfWrite(entry.command));
   }
   return entries;
 }
@@ -65,7 +67,8 @@ void RunRecorder::OnPropose(size_t node, CommandId command) {
                        {field::kDo, "put"},
                        {field::kKey, "x"},
                        {field::kValue, absl::StrCat(command)},
-                       {field::kText, CommandText(command)}};
+                       {field::kText, CommandText(command)},
+                       {field::kLabel, LabelOfWrite(command)}};
   writes_[command] = {number, Add(EventType::kCall, call), node};
 }
 

@@ -185,9 +185,8 @@ export const eventsOfType = <Type extends EventType>(events: TraceEvent[], type:
 export const nodeOfEvent = (event: TraceEvent | undefined): string | undefined =>
   event && "node" in event ? event.node : undefined;
 
-// Returns the short name of a write, such as "k=v". The writes of lab/adapter have no label.
-export const writeLabel = ({ label, text }: { label?: string | undefined; text: string }): string =>
-  label ?? text.replace(/^put /, "");
+// Returns the short name of a write, such as "k=v".
+export const writeLabel = ({ label, text }: { label?: string | undefined; text: string }): string => label ?? text;
 
 export const entryLabel = ([, , text, kind, label]: LogEntry): string =>
   kind === "no_op" ? "no-op" : writeLabel({ text, label: kind === "write" ? label : undefined });
