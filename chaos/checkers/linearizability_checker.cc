@@ -172,7 +172,9 @@ Linearizability Search::Run() {
       continue;
     }
     // This operation has returned, but does not fit into the order yet. Perhaps a write of unknown outcome took effect
-    // first. Try each such write that started before the operation returned.
+    // first. Try each such write that started before the operation returned. Skipping those that are in the order
+    // already costs no steps, or a long history would use up its budget without any backtracking.
+    while (guess < guesses_.size() && Has(guessed_, guesses_[guess].write)) ++guess;
     if (guess < guesses_.size() && guesses_[guess].time_rank < event->time_rank) {
       const bool taken = TryGuess(guess, event);
       event = taken ? head_.next : event;
@@ -236,7 +238,7 @@ bool Search::Take(Event* call) {
 
 bool Search::TryGuess(size_t guess, Event* blocked) {
   const auto& [step, time_rank, write] = guesses_[guess];
-  if (Has(guessed_, write) || !Enter(*step, guessed_, write)) return false;
+  if (!Enter(*step, guessed_, write)) return false;
   choices_.back().event = blocked;
   choices_.back().guess = guess;
   return true;

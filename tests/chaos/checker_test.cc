@@ -119,6 +119,16 @@ TEST(Checker, ReturnsUnknownWhenItRunsOutOfSteps) {
   EXPECT_EQ(CheckLinearizable({Put("a", 0, 1), Get("a", 2, 3)}, 1).result, Linearizability::kUnknown);
 }
 
+TEST(Checker, UnknownWritesThatAreAlreadyOrderedCostNoSteps) {
+  constexpr int kWrites = 300;
+  History history;
+  for (int i = 0; i < kWrites; ++i) {
+    history.push_back(Unknown(Put(std::to_string(i), 4 * i, 4 * i + 1)));
+    history.push_back(Get(std::to_string(i), 4 * i + 2, 4 * i + 3));
+  }
+  EXPECT_EQ(CheckLinearizable(history, 10 * history.size()).result, Linearizability::kHolds);
+}
+
 TEST(Checker, AcceptsAppendsAndAddsThatAreAppliedInOrder) {
   ExpectHolds({Append("a", 0, 1), Append("b", 2, 3), Get("ab", 4, 5), Put("c", 6, 7), Append("d", 8, 9),
                Get("cd", 10, 11), Delete(12, 13), Append("e", 14, 15), Get("e", 16, 17)});
