@@ -64,14 +64,17 @@ inline absl::StatusOr<raftly::DiskStateMachine::Exporter> ExportFiles(std::share
   };
 }
 
-// Creates the file `name` with the bytes of `part`, durably.
-inline absl::Status Copy(raftly::Storage& storage, Part part, const std::string& name) {
-  if (absl::Status status = storage.Truncate(name, 0); !status.ok()) return status;
-  for (uint64_t copied = 0; part.size > 0; copied += kCopyBytes) {
-    const absl::StatusOr<std::string> bytes = Take(storage, part, kCopyBytes);
+// Moves the snapshot's bytes from `begin` to `end` into the new file `name`, and cuts the snapshot off at `begin`. It
+// works backwards, because the part of a file that is not written yet takes no space.
+inline absl::Status MoveToFile(raftly::Storage& storage, uint64_t begin, uint64_t end, const std::string& name) {
+  do {
+    const uint64_t size = std::min(kCopyBytes, end - begin);
+    end -= size;
+    const absl::StatusOr<std::string> bytes = storage.Read(kLoading, end, size);
     if (!bytes.ok()) return bytes.status();
-    if (absl::Status status = storage.Write(name, copied, *bytes); !status.ok()) return status;
-  }
+    if (absl::Status status = storage.Write(name, end - begin, *bytes); !status.ok()) return status;
+    if (absl::Status status = storage.Truncate(kLoading, end); !status.ok()) return status;
+  } while (end > begin);
   return storage.Sync(name);
 }
 
@@ -87,8 +90,7 @@ inline absl::StatusOr<uint64_t> UnpackLastFile(raftly::Storage& storage, uint64_
     return absl::DataLossError("the snapshot is not a sequence of files");
   }
   const uint64_t rest = tail_offset + line - file_size;
-  absl::Status status = Copy(storage, {.name = kLoading, .offset = rest, .size = file_size}, tail->substr(space + 1));
-  if (status.ok()) status = storage.Truncate(kLoading, rest);
+  const absl::Status status = MoveToFile(storage, rest, rest + file_size, tail->substr(space + 1));
   if (!status.ok()) return status;
   return rest;
 }

@@ -6,6 +6,7 @@
 #include <sstream>
 
 #include "absl/strings/str_format.h"
+#include "chaos/env/crashing_storage.h"
 #include "chaos/env/sim_disk.h"
 #include "chaos/sim/state_files.h"
 #include "examples/several_files/snapshot_of_files.h"
@@ -94,22 +95,42 @@ TEST(SeveralFiles, SurviveCrashes) {
   EXPECT_TRUE(sim::SeedsPass(sim::FactoryOf<FilesSimulation>(true), {.last_seed = 5, .pages = ""}));
 }
 
-TEST(SeveralFiles, LoadNeedsRoomOnlyForTheLargestFile) {
-  const std::map<std::string, std::string> files = {
-      {"a", std::string(3000, 'a')}, {"b c", std::string(3000, '\n')}, {"d", std::string(2000, 'd')}, {"empty", ""}};
-  const auto sender = NewSimStorage(std::make_shared<SimDisk>(DiskSettings{}, /*seed=*/0));
+// Counts the bytes that are written, minus those that are cut off. The simulated disk would count holes in files too.
+class CountingStorage : public CrashingStorage {
+ public:
+  using CrashingStorage::CrashingStorage;
+  absl::Status Write(const std::string& name, uint64_t offset, std::string_view data) override {
+    peak = std::max(peak, used_ += data.size());
+    return CrashingStorage::Write(name, offset, data);
+  }
+  absl::Status Truncate(const std::string& name, uint64_t size) override {
+    used_ -= Size(name).value_or(0) - size;
+    return CrashingStorage::Truncate(name, size);
+  }
+  uint64_t peak = 0;
+
+ private:
+  uint64_t used_ = 0;
+};
+
+TEST(SeveralFiles, LoadNeedsNoRoomForACopy) {
+  std::map<std::string, std::string> files = {{"b c", std::string(3000, '\n')}, {"empty", ""}};
+  for (int i = 0; files["a"].size() < 3 * several_files::kCopyBytes; ++i) absl::StrAppend(&files["a"], i, " ");
+  const auto new_storage = [] { return NewSimStorage(std::make_shared<SimDisk>(DiskSettings{}, /*seed=*/0)); };
+  const auto sender = new_storage();
   for (const auto& [name, contents] : files) ASSERT_EQ(sender->Write(name, 0, contents), absl::OkStatus());
   std::string snapshot;
-  for (auto exporter = several_files::ExportFiles(sender).value(); exporter(700, snapshot).value();) continue;
-  const auto disk = std::make_shared<SimDisk>(DiskSettings{}, /*seed=*/0);
-  const auto receiver = NewSimStorage(disk);
-  ASSERT_EQ(receiver->Write("snapshot", 0, snapshot), absl::OkStatus());
-  disk->SetCapacity(snapshot.size() + 3000);
+  for (auto exporter = several_files::ExportFiles(sender).value(); exporter(70'000, snapshot).value();) continue;
+  CrashPlan no_crashes{Random(0)};
+  CountingStorage receiver(new_storage(), no_crashes);
+  ASSERT_EQ(receiver.Write("snapshot", 0, snapshot), absl::OkStatus());
 
-  ASSERT_EQ(several_files::LoadFiles(*receiver, "snapshot"), absl::OkStatus());
+  ASSERT_EQ(several_files::LoadFiles(receiver, "snapshot"), absl::OkStatus());
 
-  EXPECT_EQ(receiver->List().value(), sender->List().value());
-  for (const auto& [name, contents] : files) EXPECT_EQ(receiver->Read(name, 0, 1 << 20).value(), contents);
+  EXPECT_LE(receiver.peak, snapshot.size() + several_files::kCopyBytes);
+  EXPECT_EQ(receiver.List().value(), sender->List().value());
+  for (const auto& [name, contents] : files)
+    EXPECT_TRUE(receiver.Read(name, 0, snapshot.size()).value() == contents) << name;
 }
 
 TEST(SeveralFiles, OpenMustDiscardAnInterruptedLoad) {
