@@ -107,6 +107,10 @@ absl::StatusOr<bool> Credentials::ReloadPeerCertificates() {
   auto material = ReadTlsFilesOfNode(options_.tls, options_.id);
   if (!material.ok()) return material.status();
   if (*material == peer_material_) return false;
+  // Peers verify our certificate for HTTPS with these authorities too. Its expiry is no reason to refuse them.
+  if (material->ca_certificates != peer_material_.ca_certificates) {
+    if (auto status = ReadHttpsFiles(options_, *material).status(); absl::IsInvalidArgument(status)) return status;
+  }
   if (auto status = peers_->Replace(*material); !status.ok()) return status;
   peer_material_ = *std::move(material);
   UpdateValidity();
@@ -177,11 +181,8 @@ void Credentials::Watch(std::function<void(std::shared_ptr<const TokenTable>)> o
         {"certificates for other nodes (-tls-*)", PathsOf(options_.tls), [this] { return ReloadPeerCertificates(); }});
   }
   if (options_.http_tls.configured()) {
-    // The certificate is checked against -tls-ca, so a change of that file can make it unusable too.
-    std::vector<std::string> paths = PathsOf(options_.http_tls);
-    if (options_.tls.configured()) paths.push_back(options_.tls.ca_certificates.path);
-    files.push_back(
-        {"certificates for clients (-http-tls-*)", std::move(paths), [this] { return ReloadHttpCertificates(); }});
+    files.push_back({"certificates for clients (-http-tls-*)", PathsOf(options_.http_tls),
+                     [this] { return ReloadHttpCertificates(); }});
   }
   if (!options_.tokens.path.empty()) {
     files.push_back({"tokens (-tokens)", {options_.tokens.path}, [this] { return ReloadTokens(); }});

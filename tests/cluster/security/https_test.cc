@@ -130,6 +130,19 @@ TEST_F(HttpsCluster, RenewedCertificateThatClientsWouldRejectIsNotLoaded) {
   }
 }
 
+TEST_F(HttpsCluster, AuthorityThatTheCertificateForClientsStillNeedsIsNotRemoved) {
+  files_.Write("trusted.crt", files_.ours.certificate() + files_.foreign.certificate());
+  files_.Write("http", files_.ours.Sign({.names = "DNS:localhost,IP:127.0.0.1"}));
+  files_.Write("node1", files_.foreign.Sign({.names = CertificateFiles::NamesOf("node1")}));
+  cluster_.Start(1, files_.PeerFlags("node1", "trusted") + files_.HttpFlags("http"));
+  ASSERT_TRUE(Eventually([&] { return cluster_.Status(1).status == 200; }));
+
+  files_.Write("trusted.crt", files_.foreign.certificate());
+
+  ASSERT_TRUE(Eventually([&] { return cluster_.ErrorOutput(1).find("does not trust") != std::string::npos; }));
+  EXPECT_EQ(cluster_.ErrorOutput(1).find("files reloaded"), std::string::npos);
+}
+
 TEST_F(HttpsCluster, ThousandsOfUnfinishedHandshakesDoNotBlockOtherClients) {
   StartAll();
   std::vector<int> half;
