@@ -31,7 +31,8 @@ absl::Status CheckMembers(const NodeOptions& options) {
     absl::Status status = CheckNodeId(id);
     if (status.ok() && options.transport == nullptr) status = CheckPeerAddress(address);
     if (!status.ok()) return WrongOption("members", absl::StrCat("\"", id, "\": ", status.message()));
-    if (!addresses.insert(address).second) return WrongOption("members", "two members have the address " + address);
+    if (!addresses.insert(CanonicalAddress(address)).second)
+      return WrongOption("members", "two members have the address " + address);
     members[id].peer_address = address;
   }
   const absl::Status usable = CheckMemberAddresses(members);

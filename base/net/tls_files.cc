@@ -294,8 +294,8 @@ absl::StatusOr<TlsMaterial> ReadHttpsFilesOfNode(const TlsFiles& files, const st
   if (!material.ok() || !files.configured()) return material;
   const std::vector<Certificate> chain = ParseCertificates(material->certificate);
   if (!host.empty() && !IsValidForHost(chain.front().get(), host)) {
-    return FlagError(files.certificate,
-                     absl::StrCat("the certificate must be valid for ", host, ", this node's host in -http-peers"));
+    return FlagError(files.certificate, absl::StrCat("the certificate must be valid for ", host,
+                                                     ", this node's host in -http-peers; correct one of them"));
   }
   if (X509_check_purpose(chain.front().get(), X509_PURPOSE_SSL_SERVER, /*ca=*/0) != 1)
     return FlagError(files.certificate, "the certificate must permit serverAuth");

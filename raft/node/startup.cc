@@ -32,8 +32,8 @@ absl::Status CheckNotFoundedAlone(const NodeConfig& config, const Wal::OpenResul
     return absl::OkStatus();
   return absl::FailedPreconditionError(absl::StrCat(
       config.data_dir,
-      ": holds a cluster that this node has founded alone, but now the node is given peers; to form a cluster with "
-      "them, empty the directory; to keep its data, start without peers and let them join"));
+      ": holds a cluster that this node has founded alone, but now the node is given peers; to keep its data, start "
+      "without peers and let them join; to form a new cluster with them, empty the directory"));
 }
 
 }  // namespace

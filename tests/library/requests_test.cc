@@ -24,6 +24,10 @@ TEST_F(Starting, WrongOptionIsNamedAndCreatesNoDirectory) {
       {"members", [](NodeOptions& wrong) { wrong.id = "other"; }},
       {"members", [](NodeOptions& wrong) { wrong.members["b"] = "no port"; }},
       {"members", [](NodeOptions& wrong) { wrong.members["b"] = wrong.members["a"]; }},
+      {"members",
+       [](NodeOptions& wrong) {
+         wrong.members = {{"a", "localhost:7001"}, {"b", "127.0.0.1:7001"}};
+       }},
       {"join", [](NodeOptions& wrong) { wrong.join = true; }},
       {"listen_address", [](NodeOptions& wrong) { wrong.listen_address = "no port"; }},
       {"tls", [](NodeOptions& wrong) { wrong.tls.key = "only.key"; }},
