@@ -40,7 +40,6 @@ class CounterInFiles : public DiskStateMachine {
   }
   // No exporter exists now, so old files may be deleted.
   absl::Status Sync() override {
-    constexpr size_t kKeptFiles = 3;
     const std::vector<std::string> names = storage_->List().value();
     absl::Status status;
     for (size_t i = 0; status.ok() && i + kKeptFiles < names.size(); ++i) status = storage_->Remove(names[i]);
@@ -56,7 +55,9 @@ class CounterInFiles : public DiskStateMachine {
   uint64_t count = 0;
 
  private:
-  // The newest file has the state, but all must be complete.
+  static constexpr size_t kKeptFiles = 3;
+
+  // The newest file has the state, but all must be there and complete.
   absl::StatusOr<Records> ReadFiles() {
     const std::vector<std::string> names = storage_->List().value();
     for (const std::string& name : names) {
@@ -67,6 +68,7 @@ class CounterInFiles : public DiskStateMachine {
       for (std::string key, value; text >> std::quoted(key) >> std::quoted(value);) records_[key] = value;
       next_file_ = std::stoull(name) + 1;
     }
+    if (names.size() < std::min(kKeptFiles, next_file_)) return absl::DataLossError("a file is missing");
     return records_;
   }
 
