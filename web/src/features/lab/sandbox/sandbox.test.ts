@@ -160,7 +160,13 @@ describe("a recording", () => {
 });
 
 describe("a message", () => {
-  const append = send(0, 1, { kind: "append", term: 2, prev: [4, 1], entries: [[5, 2, "put x=1", "write", "x=1"]], commit: 0 });
+  const append = send(0, 1, {
+    kind: "append",
+    term: 2,
+    prev: [4, 1],
+    entries: [[5, 2, "put x=1", "write", "x=1"]],
+    commit: 0,
+  });
 
   it("has the field names of the Raft paper", () =>
     expect(fieldsOf({ event: append, request: undefined })).toEqual([

@@ -1,1 +1,0 @@
-import{r as t,a9 as n,a8 as c}from"./lab-b7a7564a.js";function u(){const[e,s]=t.useState([]),[o,r]=t.useState();return t.useEffect(()=>void n().then(s,a=>r(c(a))),[]),{protections:e,failure:o}}export{u};
