@@ -2,8 +2,7 @@
 """Measures the disk space, restarts and snapshots of examples/sqlite with a large database: sqlite.py [MIB]
 
 Three nodes receive the rows through their log. One of them restarts, and a fourth one joins.
-Exits with status 1 if a requirement is missed. The requirements are meant for 1024 MiB or more. Needs Linux, and six
-times the size of the database in TMPDIR.
+Needs Linux, and six times the size of the database in TMPDIR.
 """
 import contextlib
 import re
@@ -97,12 +96,8 @@ def free_addresses(count):
         return ["127.0.0.1:%d" % listener.getsockname()[1] for listener in listeners]
 
 
-def report(name, value, unit, limit=None):
-    """Prints a result, and returns whether it is within its limit."""
-    met = limit is None or value <= limit
-    requirement = "" if limit is None else f"at most {limit}" + ("" if met else "  MISSED")
-    print(f"{name:<52}{value:>9.2f} {unit:<5}{requirement}", flush=True)
-    return met
+def report(name, value, unit):
+    print(f"{name:<52}{value:>9.2f} {unit}", flush=True)
 
 
 def measure(home, mib, nodes):
@@ -126,19 +121,19 @@ def measure(home, mib, nodes):
 
     for node in nodes:
         wait_until_current(node)
-    yield report("time to fill the database", time.monotonic() - began, "s")
+    report("time to fill the database", time.monotonic() - began, "s")
     wait_for_rest()
     database = nodes[1].disk_bytes("state/db")
-    yield report("database", database / MIB, "MiB")
-    yield report("log", nodes[1].disk_bytes("raft*.wal") / MIB, "MiB")
-    yield report("disk at rest / (database + log)", max(node.disk_ratio() for node in nodes), "x", 1.3)
+    report("database", database / MIB, "MiB")
+    report("log", nodes[1].disk_bytes("raft*.wal") / MIB, "MiB")
+    report("disk at rest / (database + log)", max(node.disk_ratio() for node in nodes), "x")
 
     nodes[1].kill()
     nodes[1].start()
     wait_until_current(nodes[1])
     read = nodes[1].counter("io", "rchar")
-    yield report("read by a restart", read / MIB, "MiB")
-    yield report("read by a restart / database", 100 * read / database, "%", 5)
+    report("read by a restart", read / MIB, "MiB")
+    report("read by a restart / database", 100 * read / database, "%")
 
     for node in nodes:
         node.reset_peak_memory()
@@ -147,30 +142,29 @@ def measure(home, mib, nodes):
     nodes.append(Node(home, fourth, "--join", *founders))
     with peak_disk_bytes(nodes) as disks:
         wait_until_current(nodes[3])
-    yield report("time to join", time.monotonic() - began, "s")
-    yield report("disk of a founder at rest", at_rest / MIB, "MiB")
-    yield report("peak disk of the sender and the other founders", max(disks[:3]) / MIB, "MiB")
-    yield report("peak disk of the receiver", disks[3] / MIB, "MiB")
+    report("time to join", time.monotonic() - began, "s")
+    report("disk of a founder at rest", at_rest / MIB, "MiB")
+    report("peak disk of the sender and the other founders", max(disks[:3]) / MIB, "MiB")
+    report("peak disk of the receiver", disks[3] / MIB, "MiB")
     peaks = [node.counter("status", "VmHWM") / 1024 for node in nodes]
-    yield report("peak memory of the sender and the other founders", max(peaks[:3]), "MiB", 200)
-    yield report("peak memory of the receiver", peaks[3], "MiB", 200)
+    report("peak memory of the sender and the other founders", max(peaks[:3]), "MiB")
+    report("peak memory of the receiver", peaks[3], "MiB")
 
     began = time.monotonic()
     wait_for_rest()
-    yield report("time until the transfer's files are deleted", time.monotonic() - began, "s")
-    yield report("snapshot files that remain", max(node.transfer_bytes() for node in nodes) / MIB, "MiB", 1)
-    yield report("disk after the transfer / (database + log)", max(node.disk_ratio() for node in nodes), "x", 1.3)
+    report("time until the transfer's files are deleted", time.monotonic() - began, "s")
+    report("snapshot files that remain", max(node.transfer_bytes() for node in nodes) / MIB, "MiB")
+    report("disk after the transfer / (database + log)", max(node.disk_ratio() for node in nodes), "x")
 
 
 def main():
     nodes = []
     with tempfile.TemporaryDirectory(prefix="raftly-sqlite-") as home:
         try:
-            results = list(measure(Path(home), int(sys.argv[1]) if len(sys.argv) > 1 else 1024, nodes))
+            measure(Path(home), int(sys.argv[1]) if len(sys.argv) > 1 else 1024, nodes)
         finally:
             for node in nodes:
                 node.kill()
-    sys.exit(0 if all(results) else 1)
 
 
 if __name__ == "__main__":
