@@ -80,7 +80,7 @@ cluster_starts() {
   for node in 1 2 3; do
     peers=
     for other in 1 2 3; do ((other == node)) || peers+=",node$other=127.0.0.1:700$other"; done
-    sed -e "s/:\([78]\)001$/:\100$node/" -e "s/^#peers = .*/peers = ${peers#,}/" \
+    sed -e "/-addr = /s/:\([78]\)001$/:\100$node/" -e "s/^#peers = .*/peers = ${peers#,}/" \
       -e '/^#http-peers/ { s/#//; s/10.0.0.\(.\):8001/127.0.0.1:800\1/g }' \
       /etc/raftly/example.conf >/etc/raftly/node$node.conf
     echo ONCE=-initial-cluster-state=new >/run/raftly-node$node.once
