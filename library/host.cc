@@ -36,7 +36,7 @@ absl::Status CheckMembers(const NodeOptions& options) {
     members[id].peer_address = address;
   }
   const absl::Status usable = CheckMemberAddresses(members);
-  if (usable.ok()) return usable;
+  if (usable.ok()) return absl::OkStatus();
   return WrongOption("members", absl::StrCat(usable.message(), "; use listen_address to choose where a node listens"));
 }
 

@@ -202,7 +202,8 @@ class RunningNode final : public Node, private NodeObserver {
   static RaftNode::MembersChange Promotion(const NodeId& id);
   static RaftNode::MembersChange Removal(const NodeId& id);
   void BeginChange(RaftNode::MembersChange change, Duration timeout, Callback<absl::Status> done);
-  void TryChange(const Handle<absl::Status>& request, std::shared_ptr<RaftNode::MembersChange> change, Time asked_at);
+  void TryChange(const Handle<absl::Status>& request, const std::shared_ptr<RaftNode::MembersChange>& change,
+                 Time asked_at);
   void BeginTransfer(const NodeId& to, Duration timeout, Callback<Text> done);
   void BeginBackup(const std::string& path, Duration timeout, Callback<absl::Status> done);
   bool ClaimBackupPath(const std::string& path);
@@ -498,7 +499,7 @@ void RunningNode::BeginChange(RaftNode::MembersChange change, Duration timeout, 
             SteadyNow());
 }
 
-void RunningNode::TryChange(const Handle<absl::Status>& request, std::shared_ptr<RaftNode::MembersChange> change,
+void RunningNode::TryChange(const Handle<absl::Status>& request, const std::shared_ptr<RaftNode::MembersChange>& change,
                             Time asked_at) {
   const auto checked = [this, change, asked_at](const Members& now) {
     return CheckChange(now, (*change)(now), raft_->status(), asked_at);

@@ -19,6 +19,7 @@ std::string KeyOfRequest(std::string_view id) { return std::string(kRequestPrefi
 
 }  // namespace
 
+// NOLINTNEXTLINE(performance-unnecessary-value-param): the results are moved out of the records
 absl::StatusOr<RequestTable> RequestTable::FromRecords(Records records) {
   RequestTable table;
   for (auto& [key, value] : records) {

@@ -19,7 +19,7 @@ absl::Status CheckNewAddresses(const Members& now, const Members& next) {
            old->second.client_address != one.second.client_address;
   });
   const absl::Status status = has_new ? CheckMemberAddresses(future) : absl::OkStatus();
-  if (status.ok()) return status;
+  if (status.ok()) return absl::OkStatus();
   return absl::InvalidArgumentError(absl::StrCat(
       status.message(), "; give that node an address in the network first (docs/operations/members.md#addresses)"));
 }

@@ -124,7 +124,7 @@ absl::StatusOr<AddressChanges> AddressDifferences(const StoppedNode& node, const
 
 absl::Status CheckAddresses(const StoppedNode& node, const Plan& plan) {
   const absl::Status usable = CheckMemberAddresses(plan.members);
-  if (usable.ok()) return usable;
+  if (usable.ok()) return absl::OkStatus();
   return absl::InvalidArgumentError(absl::StrCat(usable.message(), "; correct ", node.names.addresses));
 }
 

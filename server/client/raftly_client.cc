@@ -140,7 +140,7 @@ absl::StatusOr<Page> Client::List(const ListOptions& options) {
   if (!options.after.empty()) absl::StrAppend(&request.target, "&after=", PercentEncode(options.after));
   if (!options.values) request.target += "&values=false";
   if (options.stale) request.target += "&consistency=stale";
-  const auto answer = endpoints_->Send(std::move(request), Clock::now() + deadline_);
+  const auto answer = endpoints_->Send(request, Clock::now() + deadline_);
   if (!answer.ok()) return answer.status();
   if (answer->status != 200) return Rejected(*answer);
   return ReadPage(answer->body);
