@@ -17,14 +17,6 @@ flags=(-snapshot-log-mib 1 -keep-log-mib 1 -log-cache-mib 1 -reserve-mib 1 -elec
 # After a failure, keep logs and data.
 trap 'status=$?; stop_all; if [[ $status == 0 ]]; then rm -rf "$home"; else echo "logs and data are in $home" >&2; fi' EXIT
 
-# await COMMAND...: repeats the command until it succeeds. Ends the script if that takes more than a minute.
-await() {
-  local deadline=$((SECONDS + 60))
-  until "$@"; do
-    ((SECONDS < deadline)) || { echo "still false after a minute: $*" >&2; tail -n 5 "$home/node3.log" >&2; exit 1; }
-    sleep 0.1
-  done
-}
 has_ended() { ! kill -0 "${pids[3]}" 2>/dev/null; }
 all_vote() { [[ $("$bin/raftly-client" "$(url 1)" member list 2>/dev/null | grep -c ' voter .* replicate ') == 3 ]]; }
 put() { curl -sf -m 5 -o /dev/null -X PUT "$(url 1)/keys/$1" -d '{"value":"kept"}'; }

@@ -13,28 +13,29 @@ trap 'stop_all; rm -rf "$home"' EXIT
 status() { curl -s -m 1 "$(url "$1")/status"; }
 put() { curl -s -o /dev/null -w '%{http_code}' -X PUT -d '{"value":"x"}' "$(url "$1")/keys/k"; }
 
-# Waits until all three nodes report the same leader, and prints the leader's node number (1 to 3).
+# Prints the leader's node number (1 to 3). Fails unless all three nodes report the same leader.
 leader() {
   local node id
-  while true; do
-    for node in 1 2 3; do
-      [[ $(status "$node") == *'"state":"Leader"'* ]] || continue
-      id="\"leader_id\":\"node$node\""
-      [[ $(status 1) == *"$id"* && $(status 2) == *"$id"* && $(status 3) == *"$id"* ]] && echo "$node" && return
-    done
-    sleep 0.05
+  for node in 1 2 3; do
+    [[ $(status "$node") == *'"state":"Leader"'* ]] || continue
+    id="\"leader_id\":\"node$node\""
+    [[ $(status 1) == *"$id"* && $(status 2) == *"$id"* && $(status 3) == *"$id"* ]] && echo "$node" && return
   done
+  return 1
 }
 
 for node in 1 2 3; do start $node; done
 taken=()
 for ((i = 0; i < times; ++i)); do
-  old=$(leader)
+  old=$(await leader)
   other=$((old % 3 + 1))
   [[ $(put "$other") == 200 ]]
   begin=$(date +%s%N)
   kill -KILL "${pids[$old]}"
-  until [[ $(put "$other") == 200 ]]; do :; done
+  deadline=$((SECONDS + 60))
+  until [[ $(put "$other") == 200 ]]; do  # The pauses of `await` would add to the measured time.
+    ((SECONDS < deadline)) || { echo "node$other has accepted no write for a minute" >&2; exit 1; }
+  done
   taken+=($((($(date +%s%N) - begin) / 1000)))
   start "$old"
 done

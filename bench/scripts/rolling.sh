@@ -12,7 +12,6 @@ home=$(mktemp -d -p "$PWD" raftly-rolling-XXXXXX)
 trap 'stop_all; rm -rf "$home"' EXIT
 
 leader() { curl -s "$(url 1)/status" | sed -n 's/.*"leader_id":"node\([0-9]\)".*/\1/p'; }
-await_all() { for node in 1 2 3; do until ready $node; do sleep 0.05; done; done; }
 stop() {
   kill -TERM "${pids[$1]}"
   while kill -0 "${pids[$1]}" 2>/dev/null; do sleep 0.05; done

@@ -18,16 +18,6 @@ read -ra flags <<<"${SOAK_FLAGS:--snapshot-log-mib 8 -keep-log-mib 2 -log-cache-
 # After a failure, keep logs and data.
 trap 'status=$?; stop_all; if [[ $status == 0 ]]; then rm -rf "$home"; else echo "logs and data are in $home" >&2; fi' EXIT
 
-await_all() {
-  local node tries
-  for ((tries = 0; tries < 1200; ++tries)); do
-    for node in 1 2 3; do ready "$node" || { sleep 0.1; continue 2; }; done
-    return
-  done
-  echo 'the nodes are not ready after two minutes' >&2
-  exit 1
-}
-
 # metric NODE NAME: prints the sum of the metric's series as an integer, or 0 if there are none.
 metric() {
   { curl -s -m 2 "$(url "$1")/metrics" || true; } |

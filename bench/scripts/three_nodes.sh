@@ -4,6 +4,15 @@
 declare -A pids
 flags=()
 
+# await COMMAND...: repeats the command until it succeeds. Ends the script if that takes more than a minute.
+await() {
+  local deadline=$((SECONDS + 60))
+  until "$@"; do
+    ((SECONDS < deadline)) || { echo "still false after a minute: $*" >&2; tail -n 5 "$home"/node?.log >&2; exit 1; }
+    sleep 0.05
+  done
+}
+
 # start NODE [FLAGS...]: starts server number NODE in the background, with the given additional flags.
 start() {
   local node=$1 other peers= http=
@@ -25,9 +34,7 @@ lose_directory() {
   local address="{\"id\":\"node$1\",\"grpc\":\"127.0.0.1:$((base + 10 + $1))\",\"http\":\"127.0.0.1:$((base + $1))\"}"
   rm -rf "$home/node$1"
   start "$1"
-  until curl -sf -m 5 -o /dev/null "$(url $(($1 % 3 + 1)))/api/cluster/members/node$1/replace" -d "$address"; do
-    sleep 0.1
-  done
+  await curl -sf -m 5 -o /dev/null "$(url $(($1 % 3 + 1)))/api/cluster/members/node$1/replace" -d "$address"
 }
 
 # kill_node NODE: kills the process and waits until it has ended.
@@ -44,5 +51,6 @@ stop_all() {
 url() { echo "http://127.0.0.1:$((base + $1))"; }
 endpoints() { echo "127.0.0.1:$((base + 1)),127.0.0.1:$((base + 2)),127.0.0.1:$((base + 3))"; }
 ready() { [[ $(curl -s -o /dev/null -w '%{http_code}' -m 5 "$(url "$1")/readyz") == 200 ]]; }
+await_all() { await ready 1; await ready 2; await ready 3; }
 # resident NODE: prints the resident memory in KiB, or 0 if the node is not running.
 resident() { awk '/^VmRSS/ { print $2 }' "/proc/${pids[$1]}/status" 2>/dev/null || echo 0; }
