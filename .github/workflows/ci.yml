@@ -9,6 +9,8 @@ on:
     branches: [main]
     tags: ["v[0-9]*"]
   pull_request:
+  # A run by hand tries all checks of a release, and publishes nothing.
+  workflow_dispatch:
 
 # A new commit in a pull request cancels the run of the previous one.
 concurrency:
@@ -25,7 +27,7 @@ jobs:
       fail-fast: false
       matrix:
         steps: >-
-          ${{ fromJSON(startsWith(github.ref, 'refs/tags/v')
+          ${{ fromJSON((startsWith(github.ref, 'refs/tags/v') || github.event_name == 'workflow_dispatch')
           && '["ci", "engine", "lint", "version files debian upgrade openapi", "asan", "tsan", "mutants sim hostile", "conformance", "fuzz soak",
           "libraries", "arm64", "containers", "portable", "debian13", "newest macos"]'
           || github.event_name == 'pull_request' && '["ci", "engine", "asan"]'
@@ -33,8 +35,9 @@ jobs:
     runs-on: ubuntu-latest
     container:
       image: debian:12
-      # The tests create namespaces, start systemd in a container, and run Podman.
-      options: --privileged --init
+      # The tests create namespaces, start systemd in a container, and run Podman. With cgroup v2, Podman cannot
+      # enable controllers in the root of a private cgroup namespace, because the job's processes are there.
+      options: --privileged --init --cgroupns=host
     steps:
       - run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates git make
       - uses: actions/checkout@v4
@@ -64,7 +67,7 @@ jobs:
           if-no-files-found: error
 
   packages-arm64:
-    if: startsWith(github.ref, 'refs/tags/v')
+    if: startsWith(github.ref, 'refs/tags/v') || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-24.04-arm
     container:
       image: debian:12
@@ -162,7 +165,7 @@ jobs:
           until grep -q 'The cluster has stopped' cluster.log; do sleep 1; done
 
   publish:
-    if: startsWith(github.ref, 'refs/tags/v')
+    if: startsWith(github.ref, 'refs/tags/v') && github.event_name == 'push'
     needs: [check, packages-arm64]
     runs-on: ubuntu-latest
     permissions:
