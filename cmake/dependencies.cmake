@@ -20,7 +20,7 @@ set(about_GTest "GoogleTest 1.12 (libgtest-dev libgmock-dev)")
 set(about_benchmark "Google Benchmark 1.7 (libbenchmark-dev)")
 set(about_yaml-cpp "yaml-cpp 0.7 (libyaml-cpp-dev)")
 set(about_SQLite3 "SQLite 3.37 (libsqlite3-dev)")
-set(about_Python3 "Python 3.9 (python3)")
+set(about_Python3 "Python 3.11 (python3)")
 
 if(RAFTLY_BUILD_PROGRAMS)
   set(RAFTLY_COMPONENTS core simulator)
