@@ -49,5 +49,7 @@ if(RAFTLY_BUILD_TESTS)
   endif()
 endif()
 
+include(cmake/precompiled_headers.cmake)
+
 # Keep clang-tidy quiet about generated code, by giving the build directory a configuration with almost no checks.
 file(WRITE ${PROJECT_BINARY_DIR}/.clang-tidy "Checks: '-*,misc-definitions-in-headers'\n")
