@@ -17,7 +17,7 @@ const char* PlainViolation(const TraceEvent& finding) {
   if (property == properties::kExactlyOnce.id) return "The write is applied a second time.";
   if (property == properties::kEqualStates.id)
     return "The data of a node now differs from what the committed entries produce.";
-  return finding.Get(field::kChecker) == kAgreement.name ? "Even much later, the nodes do not agree." : nullptr;
+  return finding.Get(field::kChecker) == kAgreement.name ? "Even much later, the cluster has not recovered." : nullptr;
 }
 
 void NarrateFinding(Narration& narration, const TraceEvent& event) {
