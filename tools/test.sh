@@ -13,8 +13,8 @@ if [[ $(uname) != Linux ]]; then
   exit 1
 fi
 case "$preset$*" in
-  release) minutes='20 minutes to build everything, 7 for the tests' ;;
-  release*) minutes='20 minutes to build everything, and less than 7 for the tests' ;;
+  release) minutes='14 minutes to build everything, 6 for the tests' ;;
+  release*) minutes='14 minutes to build everything, and less than 6 for the tests' ;;
   *) minutes='several times as long as make test' ;;
 esac
 echo "Building, then running all tests except those of the dashboard (tools/web.sh test). Time on two idle cores: $minutes."
