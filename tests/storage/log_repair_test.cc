@@ -541,5 +541,26 @@ TEST_F(LogRepairTest, ReplacedRangeIncludesConflictingEntriesThatASnapshotCovers
   EXPECT_EQ(repair->replaced_from(), Index{1});
 }
 
+// The files with entries 3 and 4 are lost, so the log begins after the end of the snapshot.
+TEST_F(LogRepairTest, ReplacedRangeIncludesEntriesBetweenSnapshotAndLog) {
+  {
+    auto opened = Open(files_, WithEnd());
+    ASSERT_TRUE(Store(*opened.log, Vote(3, "b"), {}).ok());
+    ASSERT_TRUE(opened.log->ResetTo(six_[3].position()).ok());
+    Write(*opened.log, {six_[4], six_[5]});
+    ASSERT_TRUE(opened.log->Close().ok());
+  }
+  const auto replaced_from = [&](const Entries& committed) {
+    auto repair = Repair();
+    repair->StartFromSnapshot(six_[1].position());
+    EXPECT_TRUE(repair->AddEntries(AnchorStatus::kReplaced, six_[1].position(), committed).ok());
+    EXPECT_TRUE(repair->complete());
+    return repair->replaced_from();
+  };
+  EXPECT_EQ(replaced_from({E(3, 4, "theirs")}), Index{3});
+  EXPECT_EQ(replaced_from({E(3, 4, "theirs"), E(4, 4, "theirs")}), Index{3});
+  EXPECT_FALSE(replaced_from({six_[2], six_[3]}));
+}
+
 }  // namespace
 }  // namespace raftly::testing

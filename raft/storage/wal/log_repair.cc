@@ -183,7 +183,10 @@ Index LogRepair::replaced_from() const {
   const LogFragment& oldest = fragments().front();
   const auto kept = std::find_if(oldest.entries.rbegin(), oldest.entries.rend(),
                                  [this](const Entry& entry) { return repaired_.Matches(entry.position()); });
-  return (kept == oldest.entries.rend() ? oldest.first().index : kept->index) + 1;
+  if (kept != oldest.entries.rend()) return kept->index + 1;
+  if (repaired_.Matches(oldest.first())) return oldest.first().index + 1;
+  // If the first files of the log are lost, the conflict may begin anywhere after the snapshot.
+  return std::min(oldest.first().index, base_.index) + 1;
 }
 
 absl::Status LogRepair::Finish() {
