@@ -260,10 +260,12 @@ std::string FillIn(std::string_view text, const Violation& violation) {
 
 absl::Status ViolationError(const Violation& violation) {
   absl::Status error = absl::InternalError(ToString(violation));
-  error.SetPayload(PayloadName("kind"), absl::Cord(absl::StrCat(static_cast<int>(violation.kind))));
-  ForEachField(violation, [&](const char* name, const auto& value) {
-    error.SetPayload(PayloadName(name), absl::Cord(FieldText(value)));
-  });
+  // Cord's constructor for temporary strings does not link if clang 18 or later uses an Abseil that g++ has built.
+  const auto set = [&](const char* name, const std::string& text) {
+    error.SetPayload(PayloadName(name), absl::Cord(text));
+  };
+  set("kind", absl::StrCat(static_cast<int>(violation.kind)));
+  ForEachField(violation, [&](const char* name, const auto& value) { set(name, FieldText(value)); });
   return error;
 }
 

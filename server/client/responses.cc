@@ -80,7 +80,10 @@ absl::Status AttachIdempotencyKey(absl::Status status, const std::string& key) {
 
 absl::Status Rejected(const Response& answer, const std::string& key) {
   absl::Status status(CodeOf(answer.status), Describe(answer));
-  if (answer.status == 412) status.SetPayload(kVersionPayload, absl::Cord(absl::StrCat(ParseETag(answer.etag))));
+  if (answer.status == 412) {
+    const std::string version = absl::StrCat(ParseETag(answer.etag));
+    status.SetPayload(kVersionPayload, absl::Cord(version));
+  }
   return AttachIdempotencyKey(std::move(status), key);
 }
 

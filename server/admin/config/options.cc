@@ -33,7 +33,7 @@ absl::Status FlagError(std::string_view flag, std::string_view value, std::strin
   absl::Status error = absl::InvalidArgumentError(absl::StrCat("flag -", absl::string_view(flag.data(), flag.size()),
                                                                ": \"", absl::string_view(value.data(), value.size()),
                                                                "\": ", absl::string_view(why.data(), why.size())));
-  error.SetPayload(kFlagPayload, absl::Cord(std::string(flag)));
+  error.SetPayload(kFlagPayload, absl::Cord(absl::string_view(flag.data(), flag.size())));
   return error;
 }
 
