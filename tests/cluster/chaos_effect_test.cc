@@ -55,14 +55,15 @@ class ChaosEffect : public ::testing::Test {
   Json DropRule(const std::string& id, int from, int to) const {
     return {{"id", id}, {"action", "drop"}, {"from_node", Name(from)}, {"to_node", Name(to)}};
   }
-  // Returns how many messages from `from` to `to` were lost according to `node`.
-  uint64_t Losses(int node, int from, int to) const {
+  // Returns one of the counters that `node` keeps for the messages from `from` to `to`.
+  uint64_t Count(const std::string& counter, int node, int from, int to) const {
     const Json answer = Json::parse(Ask(cluster_.http_port(node), "GET", "/api/links").body);
     for (const Json& link : answer["links"]) {
-      if (link["from"] == Name(from) && link["to"] == Name(to)) return link["losses"];
+      if (link["from"] == Name(from) && link["to"] == Name(to)) return link[counter];
     }
     return 0;
   }
+  uint64_t Losses(int node, int from, int to) const { return Count("losses", node, from, to); }
 
   void ExpectWritesPass() {
     for (int i = 0; i < 5; ++i) {
@@ -194,6 +195,12 @@ TEST_F(ChaosEffect, DelayAboveElectionTimeoutCausesNoElection) {
 // Delays the leader's messages, but too little to trigger an election. The leader itself must notice that its network
 // is slow.
 TEST_F(ChaosEffect, LeaderWithSlowNetworkToAllPeersTransfersLeadership) {
+  // "Slow" means much slower than the fastest heartbeat so far. A new leader has measured only one, which may have
+  // been late.
+  for (const int peer : {follower_, other_}) {
+    const uint64_t enough = Count("appends", peer, leader_, peer) + 10;
+    ASSERT_TRUE(Eventually([&] { return Count("appends", peer, leader_, peer) >= enough; }));
+  }
   Everywhere(leader_, "delay", {{"node", Name(leader_)}, {"delay_ms", 250}});
   ASSERT_TRUE(Becomes(leader_, "Follower"));
   EXPECT_THAT(cluster_.ErrorOutput(leader_), HasSubstr("network to all peers is slow"));

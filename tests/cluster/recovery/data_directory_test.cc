@@ -76,6 +76,11 @@ void WriteKeys(TestCluster& cluster, int keys) {
   for (int i = 0; i < keys; ++i) ASSERT_EQ(cluster.Put(1, "key" + std::to_string(i), std::to_string(i)).status, 200);
 }
 
+// A node can serve the repaired keys before its log says so.
+bool LogsCompletedRepair(const TestCluster& cluster, int node) {
+  return Eventually([&] { return cluster.ErrorOutput(node).find("repair completed") != std::string::npos; });
+}
+
 TEST(GoDataDirectory, IsRejectedAndLeftUnchanged) {
   TestCluster cluster(1);
   WriteFile(cluster.Wal(1), GoLog());
@@ -162,6 +167,7 @@ TEST(Corruption, NodeRestoresCorruptEntriesFromPeers) {
   cluster.Start(damaged);
   ASSERT_TRUE(Eventually([&] { return cluster.GetStale(damaged, "meanwhile").status == 200; }))
       << cluster.ErrorOutput(damaged);
+  EXPECT_TRUE(LogsCompletedRepair(cluster, damaged));
   EXPECT_THAT(cluster.ErrorOutput(damaged),
               AllOf(HasSubstr("log or snapshot is corrupt"), HasSubstr("raft.wal"),
                     HasSubstr("repair has restored all missing entries"), HasSubstr("repair completed")));
@@ -202,6 +208,7 @@ TEST(Corruption, JoinedNodeRepairsItsLogFromMembersNamedInTheLog) {
   cluster.StartToJoin(3, 1);
   ASSERT_TRUE(Eventually([&] { return cluster.GetStale(3, "behind").status == 200; })) << cluster.ErrorOutput(3);
   EXPECT_EQ(cluster.GetStale(3, "key7").Field("value"), "value7.");
+  EXPECT_TRUE(LogsCompletedRepair(cluster, 3));
   EXPECT_THAT(cluster.ErrorOutput(3), AllOf(HasSubstr("log or snapshot is corrupt"), HasSubstr("repair completed")));
   cluster.Kill(2);
   EXPECT_TRUE(Eventually([&] { return cluster.Put(3, "after", "x").status == 200; }))

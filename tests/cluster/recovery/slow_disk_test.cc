@@ -69,7 +69,9 @@ TEST_F(SlowDisks, LeaderWithStalledDiskStepsDown) {
     const auto leader = cluster.Leader();
     return leader && *leader != hung;
   }));
-  EXPECT_THAT(cluster.ErrorOutput(hung), ::testing::AnyOf(HasSubstr("disk lags behind"), HasSubstr("disk stalled")));
+  const auto names_the_disk = ::testing::AnyOf(HasSubstr("disk lags behind"), HasSubstr("disk stalled"));
+  EXPECT_TRUE(Eventually([&] { return ::testing::Value(cluster.ErrorOutput(hung), names_the_disk); }))
+      << cluster.ErrorOutput(hung);
   EXPECT_TRUE(Eventually([&] { return cluster.Put(other, "k", "after").status == 200; }));
   Syncs("0");
 }
