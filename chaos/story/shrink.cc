@@ -12,6 +12,7 @@
 #include "chaos/story/plain_findings.h"
 #include "chaos/trace/simplifications.h"
 #include "chaos/trace/wording.h"
+#include "raftly/sim/random.h"
 
 namespace raftly {
 namespace {
@@ -20,6 +21,7 @@ using namespace std::chrono_literals;
 
 constexpr uint64_t kTraceBytesPerWork = 20;
 constexpr int kUsualNodes = 3;
+constexpr size_t kFewOperations = 4;
 // A random run goes on for this long after its violation. Another timing may delay the violation, and the comparison
 // run, with all protections on, needs time to show what happens instead.
 constexpr Duration kTimeAfterViolation = 1s;
@@ -145,8 +147,8 @@ class Shrinker {
                &Shrinker::RemoveNodes, &Shrinker::Simplify, &Shrinker::EndAfterViolation, &Shrinker::SkipFaults,
                &Shrinker::EndAfterViolation, &Shrinker::RemoveOperations, &Shrinker::RemoveActions,
                &Shrinker::SkipFaults, &Shrinker::RemoveNodes, &Shrinker::Simplify, &Shrinker::RemoveOperations,
-               &Shrinker::SkipFaults, &Shrinker::RestoreProtections, &Shrinker::EndAfterViolation,
-               &Shrinker::SkipFaultsOfProtectedRun});
+               &Shrinker::TryNewOperations, &Shrinker::SkipFaults, &Shrinker::RestoreProtections,
+               &Shrinker::EndAfterViolation, &Shrinker::SkipFaultsOfProtectedRun});
   }
 
   void RunPasses(const std::vector<Pass>& passes) {
@@ -328,6 +330,29 @@ class Shrinker {
     const std::vector<PlannedOperation> plan = failure_.operations;
     if (!has_plan && !take(plan, kManyTimings)) return;
     OfferInGroups(plan, [&](auto, const std::vector<PlannedOperation>& rest) { return take(rest, TimingsForPart()); });
+  }
+
+  // Some violations seldom survive the removal of an operation. The work that is left then goes into a search among
+  // small plans, which are cheap to run: a few operations in the last second before the violation.
+  void TryNewOperations() {
+    if (shrunk_.checker == kProgress.name) return;
+    pass_work_limit_ = limits_.work - limits_.work / 20;  // the later passes need little
+    Random random(*now().swarm);
+    while (std::min<uint64_t>(failure_.size.operations, failure_.operations.size()) > kFewOperations &&
+           !HasReachedLimit()) {
+      const Duration end = failure_.size.time;
+      std::vector<PlannedOperation> plan(kFewOperations);
+      for (PlannedOperation& one : plan) {
+        one = failure_.operations[random.Below(failure_.operations.size())];
+        one.at = random.Between(std::max<Duration>(end - 1s, 0s), end) / 1ms * 1ms;
+      }
+      std::ranges::stable_sort(plan, {}, &PlannedOperation::at);
+      const auto change = [&](Experiment& smaller) {
+        smaller.operations = plan;
+        smaller.variant = shrunk_.runs;
+      };
+      if (TakeChanged(change, 1)) RemoveOperations();
+    }
   }
 
   // Removes the faults that occur only when all protections are on. Such a run has no violation to end it, so it
