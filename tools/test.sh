@@ -42,7 +42,8 @@ fi
 tools/with_dots.sh ctest --test-dir "$build" "${schedule[@]}" --output-on-failure --no-tests=error "$@"
 status=$?
 # ctest's summary names only the programs that have failed, so add their test cases and the lines of their assertions.
-grep -asE ': Failure$|^\[  FAILED  \] .* ms\)$' "$build/Testing/Temporary/LastTest.log" | uniq | tail -n 40
+grep -asE ': Failure$|^\[  FAILED  \] .* ms\)$|^(FAIL|ERROR): test_' "$build/Testing/Temporary/LastTest.log" |
+  uniq | tail -n 40
 
 # sum REPORT ELEMENT ATTRIBUTE: prints the sum of the attribute over all such elements of the report.
 sum() {
