@@ -1,4 +1,4 @@
-// Holds client commands until they can be forwarded to the leader, or until a leadership transfer has ended.
+// Holds client commands until they can be forwarded to the leader, or until this leader can append them.
 #pragma once
 
 #include <deque>

@@ -213,6 +213,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   void Handle(TransferLeadershipRequest& item);
   void GiveUpLeadership();
   void ProposeForwarded(ForwardRequest request, ReplyFn reply);
+  bool CommandsMustWait() const;
   bool ShouldForward();
   void ForwardCommands(Time now);
   void ForwardBatch(ForwardQueue::Batch batch, Time now);
@@ -800,7 +801,7 @@ ProposalCompletion::Callback RaftNode::Impl::TrackProposal(size_t bytes, Proposa
 void RaftNode::Impl::Handle(ProposeRequest& item) {
   if (second_cluster_ && item.type == EntryType::kNormal) return item.done(SecondClusterError());
   const RequestId id = pending_.AddProposal(item.deadline, std::move(item.done));
-  if (item.type == EntryType::kNormal && (core_->transferring_leadership() || ShouldForward())) {
+  if (item.type == EntryType::kNormal && (CommandsMustWait() || ShouldForward() || !forward_queue_.empty())) {
     forward_queue_.Push({id, std::move(item.command), item.effect, item.deadline, item.features});
     return;
   }
@@ -918,12 +919,20 @@ void RaftNode::Impl::ProposeForwarded(ForwardRequest request, ReplyFn reply) {
     }
     const RequestId id = pending_.AddProposal(deadline, std::move(done));
     const Effect effect = command.frees_space ? Effect::kShrinksState : Effect::kGrowsState;
-    if (core_->transferring_leadership()) {
+    if (CommandsMustWait()) {
       forward_queue_.Push({id, std::move(command.data), effect, deadline, command.features});
     } else {
       ProposeHere(id, std::move(command.data), effect, command.features);
     }
   }
+}
+
+// Commands wait until a leadership transfer has ended, and until a new cluster's log names its members. A log without
+// members would pass for that of whichever cluster the next start's settings describe. A leader without disk space can
+// append nothing, and its core says so at once.
+bool RaftNode::Impl::CommandsMustWait() const {
+  return core_->transferring_leadership() ||
+         (config_.members_may_change && !core_->configuration_index() && core_->LeadsWithSpace(DiskSpace::kReserve));
 }
 
 bool RaftNode::Impl::ShouldForward() {
@@ -933,7 +942,7 @@ bool RaftNode::Impl::ShouldForward() {
 void RaftNode::Impl::ForwardCommands(Time now) {
   for (const RequestId id : forward_queue_.TakeExpired(now))
     pending_.Complete(id, absl::AbortedError("not sent to the leader in time"));
-  if (core_->transferring_leadership()) return;  // wait until the next leader is known
+  if (CommandsMustWait()) return;
   if (ShouldForward()) {
     while (auto batch = forward_queue_.TakeBatch(core_->term())) ForwardBatch(*std::move(batch), now);
     return;

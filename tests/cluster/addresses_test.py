@@ -129,7 +129,6 @@ class Addresses(unittest.TestCase):
 
     def test_node_that_has_founded_a_cluster_alone_refuses_peers(self):
         alone = self.start(1)
-        self.assertTrue(eventually(lambda: request(1, "GET", "/api/cluster/members")[1].get("index")))
         self.assertTrue(eventually(lambda: writes(1)))
         alone.kill()
         alone.wait()

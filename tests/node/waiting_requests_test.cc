@@ -35,18 +35,56 @@ class WaitingRequest : public ::testing::Test {
                        files_};
 };
 
-// Fixture with a leader that must delay a membership change, because node2 has not acknowledged the previous change.
-class WaitingChange : public WaitingRequest {
+// Fixture with the first leader of a cluster. Its only peer, node2, acknowledges nothing until the test says so.
+class FirstLeader : public WaitingRequest {
  protected:
-  static constexpr Duration kDeadline = 7ms;
-
-  WaitingChange() {
+  FirstLeader() {
     server_.transport.peers = [this](const Request& request, ReplyFn reply) {
       if (const auto* vote = std::get_if<VoteRequest>(&request))
         return reply(Reply(VoteReply{.term = vote->pre_vote ? Term{} : vote->term, .granted = true}));
       unacknowledged_.push_back(std::move(reply));
       if (acknowledging_) Acknowledge();
     };
+    while (server_.node.status().role != Role::kLeader) server_.loop.Advance(1ms);
+  }
+
+  // Acknowledges all pending appends. From then on, each new append is acknowledged immediately.
+  void Acknowledge() {
+    acknowledging_ = true;
+    for (ReplyFn& reply : std::exchange(unacknowledged_, {})) reply(Reply(AppendReply{.term = {1}, .success = true}));
+  }
+
+  bool acknowledging_ = false;
+  std::vector<ReplyFn> unacknowledged_;
+};
+
+// A log with commands but without members would pass for a log of whichever cluster the next start's flags describe.
+TEST_F(FirstLeader, AppendsNoCommandBeforeTheMembers) {
+  std::vector<Index> indexes;
+  const auto done = [&](const absl::StatusOr<Applied>& applied) {
+    ASSERT_TRUE(applied.ok()) << applied.status();
+    indexes.push_back(applied->at.index);
+  };
+  server_.node.Propose("local", server_.loop.Now() + 1s, done);
+  server_.transport.Deliver(ForwardRequest{.from = "node2", .commands = {{.data = "forwarded"}}, .timeout = 1s});
+  server_.loop.Advance(0ms);
+  EXPECT_EQ(server_.node.status().last_index, Index{1}) << "only the new leader's empty entry";
+
+  Acknowledge();
+  server_.loop.Advance(10ms);
+  const NodeStatus status = server_.node.status();
+  ASSERT_TRUE(status.members_index);
+  EXPECT_EQ(indexes, std::vector{status.members_index + 1});
+  EXPECT_EQ(status.last_applied, status.members_index + 2);
+}
+
+// Fixture with a leader that must delay a membership change, because node2 has not acknowledged the previous change.
+class WaitingChange : public FirstLeader {
+ protected:
+  static constexpr Duration kDeadline = 7ms;
+
+  WaitingChange() {
+    Acknowledge();
     server_.loop.Advance(1s);
     acknowledging_ = false;
     AddLearner("node3", 1s, [](const absl::StatusOr<Applied>&) {});
@@ -59,14 +97,6 @@ class WaitingChange : public WaitingRequest {
                                server_.loop.Now() + timeout, std::move(done));
     server_.loop.Advance(0ms);
   }
-  // Acknowledges all pending appends. From then on, each new append is acknowledged immediately.
-  void Acknowledge() {
-    acknowledging_ = true;
-    for (ReplyFn& reply : std::exchange(unacknowledged_, {})) reply(Reply(AppendReply{.term = {1}, .success = true}));
-  }
-
-  bool acknowledging_ = true;
-  std::vector<ReplyFn> unacknowledged_;
 };
 
 TEST_F(WaitingChange, ContinuesAsSoonAsThePreviousChangeIsCommitted) {
