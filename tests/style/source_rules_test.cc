@@ -159,6 +159,13 @@ std::vector<std::string> Drawing(const std::string& statement) {
                               {"a.cc", "void A::F() {\n  " + statement + "\n}\n"}});
 }
 
+TEST(Draws, ThoseOfAClassDoNotCountForTheFunctionBeforeIt) {
+  EXPECT_THAT(WhatIsWrongTogether({{"a.cc",
+                                    "int One() { return 1; }\nclass A {\n  int F() { return random_.Below(3); }\n};\n"
+                                    "int Two() { return Add(One(), One()); }\n"}}),
+              IsEmpty());
+}
+
 TEST(Draws, TwoInOneExpressionAreRejected) {
   const auto rejected = ElementsAre(HasSubstr("a.cc:2: a second random draw"));
   EXPECT_THAT(Drawing("FlipBit(path, random().Below(size), static_cast<int>(random().Below(8)));"), rejected);

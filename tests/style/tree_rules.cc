@@ -147,6 +147,7 @@ class DrawFinder {
         // its draws do not depend on the order in which the arguments of f are evaluated.
         if (close == ')') continue;
         if (inside.draws && !function.empty()) drawing_.insert(function);
+        function.clear();
         part.draws |= inside.draws;
         part.is_code = true;
         drawn = false;
