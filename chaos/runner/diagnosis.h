@@ -27,7 +27,7 @@ struct LoadedSnapshot {
   Index index;
   TracePoint moment;
   Index applied_before;                 // the last entry in the state that the snapshot replaced
-  std::optional<TakenSnapshot> origin;  // nullopt if the node that took the snapshot crashed before reporting it
+  std::optional<TakenSnapshot> origin;  // nullopt if it is unknown which node has taken the snapshot
 };
 
 // The state of one node after the node has applied an entry or loaded a snapshot.

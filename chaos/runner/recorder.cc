@@ -58,8 +58,12 @@ class Recorder : public Trace {
   }
 
   void OnProcess(int node, Process what, Cause cause, const std::string& why) override {
+    if (what != Process::kPaused && what != Process::kResumed && what != Process::kStarted) {
+      NodeHistory& history = nodes_[node];
+      if (history.process.applied) history.last_stop = {{size() - 1, now()}, history.process.applied};
+      history.process = {};
+    }
     Trace::OnProcess(node, what, cause, why);
-    if (what != Process::kPaused && what != Process::kResumed && what != Process::kStarted) nodes_[node].process = {};
   }
 
   void OnApplied(int node, const Entry& entry, const RawStateMachine& machine) override {
@@ -70,6 +74,12 @@ class Recorder : public Trace {
   void OnStateLoaded(int node, LogPosition at, const RawStateMachine& machine) override {
     NodeHistory& history = nodes_[node];
     history.process.snapshot = {.index = at.index, .moment = Next(), .applied_before = history.process.applied};
+    // A node can stop after it has stored a snapshot, but before it has reported that.
+    if (!history.process.applied && history.reached.contains(at.index)) {
+      const auto [moment, applied] = history.last_stop;
+      history.snapshots.try_emplace(at.index,
+                                    TakenSnapshot{id(node), at.index, history.reached.at(at.index), moment, applied});
+    }
     if (history.snapshots.contains(at.index)) history.process.snapshot->origin = history.snapshots.at(at.index);
     Observe(EventType::kLoaded, node, at, machine);
   }
@@ -131,6 +141,7 @@ class Recorder : public Trace {
   };
   struct NodeHistory {
     ProcessHistory process;                    // what the node's process has done since it started
+    std::pair<TracePoint, Index> last_stop;    // when its previous process ended, and what that had applied
     std::map<Index, TracePoint> reached;       // when the node's state reached each index
     std::map<Index, TakenSnapshot> snapshots;  // the snapshots that the node has taken or received
   };
