@@ -125,7 +125,11 @@ class Shrinker {
     now() = experiment;
     failure_ = *FailureOf(experiment, result, shrunk_.checker);
     shrunk_.before = shrunk_.after = failure_.size;
-    experiment.swarm ? ShrinkRandomRun() : ShrinkScript();
+    if (experiment.swarm) {
+      ShrinkRandomRun();
+    } else {
+      ShrinkScript();
+    }
     if (now().duration < experiment.duration)
       Note("time: ", MillisecondsText(now().duration), " instead of ", MillisecondsText(experiment.duration));
     if (now().operations != experiment.operations) Note("all but ", now().operations->size(), " random operations");
@@ -336,10 +340,12 @@ class Shrinker {
   // small plans, which are cheap to run: a few operations in the last second before the violation.
   void TryNewOperations() {
     if (shrunk_.checker == kProgress.name) return;
-    pass_work_limit_ = limits_.work - limits_.work / 20;  // the later passes need little
+    // Leave a little for the later passes.
+    pass_work_limit_ = limits_.work - limits_.work / 20;
+    const uint64_t last_run = limits_.runs - limits_.runs / 20;
     Random random(*now().swarm);
     while (std::min<uint64_t>(failure_.size.operations, failure_.operations.size()) > kFewOperations &&
-           !HasReachedLimit()) {
+           shrunk_.runs < last_run && !HasReachedLimit()) {
       const Duration end = failure_.size.time;
       std::vector<PlannedOperation> plan(kFewOperations);
       for (PlannedOperation& one : plan) {
