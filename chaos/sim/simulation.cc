@@ -215,8 +215,8 @@ class SimulationRun {
   }
 
   // Runs the simulation a little longer if a node lags behind or a membership change is unfinished. Returns true if
-  // more entries were applied meanwhile. The caller keeps waiting as long as there is such progress, because a fixed
-  // deadline could be too short for slow links.
+  // more entries were applied meanwhile, or if snapshot transfers have got further. The caller keeps waiting as long as
+  // there is such progress, because a fixed deadline could be too short for slow links and disks.
   bool CatchingUp() {
     const auto applied = [this] {
       uint64_t sum = 0;
@@ -232,7 +232,22 @@ class SimulationRun {
     const bool stable = cluster_.StableConfiguration() != nullptr;
     scheduler_.RunUntil(scheduler_.now() + 2s + CatchUpAllowance(settings_) +
                         (stable ? Duration(0) : 8 * settings_.disks.sync_high));
-    return applied() != before;
+    if (applied() != before) {
+      most_transferred_ = 0;
+      return true;
+    }
+    const uint64_t transferred = TransferredSnapshotBytes();
+    return std::exchange(most_transferred_, std::max(most_transferred_, transferred)) < transferred;
+  }
+
+  uint64_t TransferredSnapshotBytes() const {
+    uint64_t sum = 0;
+    for (const int i : Members()) {
+      if (!cluster_.up(i)) continue;
+      const NodeStatus status = cluster_.status(i);
+      for (const PeerStatus& peer : status.peers) sum += peer.snapshot_bytes;
+    }
+    return sum;
   }
 
   void CheckAgreement() {
@@ -290,6 +305,8 @@ class SimulationRun {
   Nemesis nemesis_;
   LivenessChecker progress_;
   int cut_node_ = -1;
+  // How far snapshot transfers have got since entries were last applied. A transfer that begins again is no progress.
+  uint64_t most_transferred_ = 0;
 };
 
 // Runs a cluster. If it passes and leaves a backup, restores that backup and runs the new cluster too.

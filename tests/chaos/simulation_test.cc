@@ -78,6 +78,17 @@ class FarBehind : public SimObserver {
   }
 };
 
+TEST(Simulation, WaitsForASnapshotTransferThatOutlastsTheQuietPhase) {
+  Settings settings;
+  settings.clients = 0;
+  settings.snapshots = {.log_bytes = 100'000, .chunk_bytes = 2000};
+  settings.limits.snapshot_rate = 5000;
+  FarBehind far_behind;
+  const SimulationResult result = RunSimulation({.observer = &far_behind}, settings);
+  EXPECT_EQ(result.violation, "");
+  EXPECT_GT(result.simulated, settings.chaos_duration + 2 * settings.quiet_duration);
+}
+
 TEST(Simulation, AMemberGetsTheTimeToCatchUpOverASlowLink) {
   FarBehind script;
   EXPECT_EQ(RunSimulation({.observer = &script}, FarBehind::SlowLinks()).violation, "");
