@@ -336,8 +336,8 @@ class Shrinker {
     OfferInGroups(plan, [&](auto, const std::vector<PlannedOperation>& rest) { return take(rest, TimingsForPart()); });
   }
 
-  // Some violations seldom survive the removal of an operation. The work that is left then goes into a search among
-  // small plans, which are cheap to run: a few operations in the last second before the violation.
+  // Some violations disappear whenever an operation is removed. If many operations remain, tries to replace them all
+  // with a few new ones, at random times in the last second before the violation. Such runs are cheap.
   void TryNewOperations() {
     if (shrunk_.checker == kProgress.name) return;
     // Leave a little for the later passes.

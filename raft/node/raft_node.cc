@@ -927,9 +927,9 @@ void RaftNode::Impl::ProposeForwarded(ForwardRequest request, ReplyFn reply) {
   }
 }
 
-// Commands wait until a leadership transfer has ended, and until a new cluster's log names its members. A log without
-// members would pass for that of whichever cluster the next start's settings describe. A leader without disk space can
-// append nothing, and its core says so at once.
+// Commands wait during a leadership transfer, and until a new cluster's log names its members. Otherwise a restart with
+// other settings could take this log, and its commands, into another cluster. If the disks are full, commands do not
+// wait, because the core rejects them at once with a clear error.
 bool RaftNode::Impl::CommandsMustWait() const {
   return core_->transferring_leadership() ||
          (config_.members_may_change && !core_->configuration_index() && core_->LeadsWithSpace(DiskSpace::kReserve));
