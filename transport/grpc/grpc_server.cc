@@ -19,6 +19,7 @@
 #include "transport/gate.h"
 #include "transport/grpc/completion.h"
 #include "transport/grpc/grpc_limits.h"
+#include "transport/grpc/grpc_versions.h"
 #include "transport/grpc/request_parser.h"
 
 namespace raftly {
@@ -34,6 +35,8 @@ constexpr std::chrono::milliseconds kMaxReadPause{50};
 void SetOptions(grpc::ServerBuilder& builder) {
   builder.SetMaxReceiveMessageSize(kMaxRequestBytes);
   builder.AddChannelArgument(GRPC_ARG_MAX_CONCURRENT_STREAMS, kMaxCallsPerConnection);
+  // Let further calls wait. We give up a defence against rapid cancellations, but with TLS only nodes can make calls.
+  builder.AddChannelArgument(kOverloadProtectionArgument, 0);
   // No node compresses its messages, and gRPC would unpack one before it checks the size.
   builder.SetCompressionAlgorithmSupportStatus(GRPC_COMPRESS_GZIP, false);
   builder.SetCompressionAlgorithmSupportStatus(GRPC_COMPRESS_DEFLATE, false);

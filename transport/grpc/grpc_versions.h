@@ -17,6 +17,10 @@ namespace raftly {
 // argument is set too. Older ones ignore it.
 inline constexpr char kPingTimeoutMsArgument[] = "grpc.http2.ping_timeout_ms";
 
+// Unless this channel argument is 0, servers of newer versions count a call that has ended as open until it is
+// destroyed. They then refuse calls of a client that keeps to the limit on open calls. Older ones ignore it.
+inline constexpr char kOverloadProtectionArgument[] = "grpc.http.overload_protection";
+
 using CertificateProvider = std::shared_ptr<grpc::experimental::CertificateProviderInterface>;
 
 // Return options that take our certificate and the trusted authorities from `provider`, and follow its changes.
