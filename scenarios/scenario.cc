@@ -140,7 +140,7 @@ std::string VerdictText(const Scenario& scenario, const ScenarioResult& result, 
 }
 
 std::string IntroductionText(const Scenario& scenario) {
-  const std::string text = Wrapped("", absl::StrCat(scenario.premise, " ", kWhatPassMeans));
+  std::string text = Wrapped("", absl::StrCat(scenario.premise, " ", kWhatPassMeans));
   if (scenario.masks.empty()) return text;
   return absl::StrCat(text, "\n",
                       Wrapped("", absl::StrCat("Another protection, ", ProtectionWords(scenario.masks),

@@ -26,6 +26,7 @@ Tally TallyOf(const DraftStep& step) {
 // Returns a sentence that counts steps after an introduction: "Clients write: 4 writes are confirmed."
 std::string CountsSentence(const std::vector<std::pair<Tally, int>>& counts, const char* introduction) {
   std::vector<std::string> parts;
+  parts.reserve(counts.size());
   for (const auto& [tally, count] : counts) {
     parts.push_back(count == 1 ? tally.one : absl::StrReplaceAll(tally.many, {{"$", absl::StrCat(count)}}));
   }
@@ -35,6 +36,7 @@ std::string CountsSentence(const std::vector<std::pair<Tally, int>>& counts, con
 // Returns a sentence that counts the repetitions of earlier steps: "4 more writes are confirmed."
 std::string RepetitionsSentence(const std::vector<std::pair<Tally, int>>& counts) {
   std::vector<std::string> parts;
+  parts.reserve(counts.size());
   for (const auto& [tally, count] : counts) {
     parts.push_back(count == 1 ? absl::StrCat(tally.one, " once more")
                                : absl::StrReplaceAll(tally.many, {{"$", absl::StrCat(count, " more")}}));
