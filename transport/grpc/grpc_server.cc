@@ -35,7 +35,8 @@ constexpr std::chrono::milliseconds kMaxReadPause{50};
 void SetOptions(grpc::ServerBuilder& builder) {
   builder.SetMaxReceiveMessageSize(kMaxRequestBytes);
   builder.AddChannelArgument(GRPC_ARG_MAX_CONCURRENT_STREAMS, kMaxCallsPerConnection);
-  // Let further calls wait. We give up a defence against rapid cancellations, but with TLS only nodes can make calls.
+  // Without this protection, a client can load the server by starting and cancelling calls rapidly. We accept that,
+  // because with TLS every client needs a trusted certificate.
   builder.AddChannelArgument(kOverloadProtectionArgument, 0);
   // No node compresses its messages, and gRPC would unpack one before it checks the size.
   builder.SetCompressionAlgorithmSupportStatus(GRPC_COMPRESS_GZIP, false);

@@ -17,8 +17,8 @@ namespace raftly {
 // argument is set too. Older ones ignore it.
 inline constexpr char kPingTimeoutMsArgument[] = "grpc.http2.ping_timeout_ms";
 
-// Unless this channel argument is 0, servers of newer versions count a call that has ended as open until it is
-// destroyed. They then refuse calls of a client that keeps to the limit on open calls. Older ones ignore it.
+// In newer versions, a server counts a finished call as open until the call is destroyed. So it may refuse a call
+// although the client keeps to the limit on open calls. Setting this argument to 0 prevents that. Older ones ignore it.
 inline constexpr char kOverloadProtectionArgument[] = "grpc.http.overload_protection";
 
 using CertificateProvider = std::shared_ptr<grpc::experimental::CertificateProviderInterface>;
