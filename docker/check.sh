@@ -3,6 +3,7 @@
 # local processes instead of pods. Skips and reports checks whose tool is missing. docker/check-queries.py checks the
 # Prometheus queries against real nodes.
 set -uo pipefail
+bin=$(realpath -m "${RAFTLY_BIN:-$(dirname "$0")/../build/release/bin}")
 cd "$(dirname "$0")"
 
 passed=0 failed=0 skipped=0
@@ -47,9 +48,9 @@ for name in sys.argv[1:]:
 ' kubernetes/raftly.yaml kubernetes/sim-job.yaml kubernetes/secure/certificates.yaml kubernetes/secure/nodes.yaml
 
 # Test kubernetes/pod.sh with local processes instead of pods. These checks are skipped if raftly-server is not built.
-export PATH=$PATH:$(realpath -m "${RAFTLY_BIN:-../build/release/bin}")
-check 'pod script' raftly-server kubernetes/scale_test.sh "${RAFTLY_BIN:-../build/release/bin}"
-check 'pod script with TLS and tokens' raftly-server env TLS=1 kubernetes/scale_test.sh "${RAFTLY_BIN:-../build/release/bin}"
+export PATH=$PATH:$bin
+check 'pod script' raftly-server kubernetes/scale_test.sh "$bin"
+check 'pod script with TLS and tokens' raftly-server env TLS=1 kubernetes/scale_test.sh "$bin"
 
 echo "$passed passed, $failed failed, $skipped skipped"
 ((failed == 0))

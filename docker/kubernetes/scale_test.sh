@@ -3,8 +3,8 @@
 #
 # scale_test.py simulates the Kubernetes API. Containers, DNS names, probes and permissions are not tested.
 set -euo pipefail
+PATH=$(realpath -m "${1:-$(dirname "$0")/../../build/release/bin}"):$PATH
 cd "$(dirname "$0")"
-PATH=$(realpath "${1:-../../build/release/bin}"):$PATH
 command -v raftly-server curl python3 >/dev/null || { echo 'raftly-server, curl and python3 are needed' >&2; exit 1; }
 
 base=${RAFTLY_TEST_PORTS:-27400}
