@@ -121,7 +121,7 @@ TEST_F(DiskState, BackupFailsBeforeItFillsADisk) {
   StartCluster({"a"});
   Write("x");
   EXPECT_TRUE(Fails(node("a").Backup(Path("backup"), kTimeout), Code::kResourceExhausted, "free bytes"));
-  EXPECT_NE(Log("a").find("free bytes"), std::string::npos);
+  EXPECT_TRUE(Eventually([&] { return Log("a").find("free bytes") != std::string::npos; }));
   Write("y");
   Stop("a");
   StartCluster({"b"});
