@@ -20,6 +20,7 @@ Usage: bench/measure.sh PART [ARGUMENT...]
   soak [MINUTES]            kill nodes under writes, and look for lost writes
   damage [MINUTES]          damage a node's files, and check that it recovers
 
+All parts need Linux.
 bench/README.md has the defaults. `make bench` measures parts of the library.
 END
 }

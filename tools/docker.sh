@@ -4,7 +4,7 @@
 # "up" builds the image if there is none, starts all services and waits until the cluster has a leader. "down" keeps the
 # volumes; docs/operations/containers.md explains how to delete them. To use another Debian 12 base image, set
 # RAFTLY_BASE=my-registry/debian:12-slim
-set -euo pipefail
+set -eo pipefail
 cd "$(dirname "$0")/.."
 
 usage() { echo 'usage: docker.sh build | up | down | logs [service ...]' >&2; exit 2; }
