@@ -27,7 +27,7 @@ help:
 	@echo 'make cluster        run a local cluster until Ctrl-C (NODES=3 DATA=data)'
 	@echo 'make test           build and run the tests (PRESET=debug, asan or tsan)'
 	@echo 'make test-short     the same without slow tests'
-	@echo 'make build          build everything; installs missing packages first'
+	@echo 'make build          build everything; installs missing packages (PRESET=)'
 	@echo 'make scenario       run a failure with and without its protection (NAME=)'
 	@echo 'make scenarios      run all scenarios and print a table'
 	@echo 'make lab            serve the lab at http://localhost:8000/'
@@ -47,7 +47,7 @@ help:
 	@echo
 	@echo 'bench/measure.sh measures whole clusters. CONTRIBUTING.md lists other scripts.'
 
-# `$(BUILD) PROGRAM...` builds the given programs. Without arguments, it builds everything.
+# `$(BUILD) PROGRAM...` builds the given programs.
 BUILD := tools/build.sh release $(JOBS)
 
 cluster:
@@ -61,7 +61,7 @@ test-short:
 	@tools/test.sh $(PRESET) $(JOBS) --label-exclude slow
 
 build:
-	@$(BUILD)
+	@tools/build.sh $(PRESET) $(JOBS)
 
 # Without a NAME, or with an unknown one, prints the names of all scenarios.
 scenario:
