@@ -43,10 +43,7 @@ endif()
 if(RAFTLY_BUILD_TESTS)
   enable_testing()
   add_subdirectory(bench)
-  # The tests watch and disturb processes with means that only Linux has.
-  if(CMAKE_SYSTEM_NAME STREQUAL Linux)
-    add_subdirectory(tests)
-  endif()
+  add_subdirectory(tests)
 endif()
 
 include(cmake/precompiled_headers.cmake)

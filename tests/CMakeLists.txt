@@ -92,7 +92,13 @@ function(raftly_python_test file)
   set_tests_properties(python_${name} PROPERTIES ENVIRONMENT "${environment}")
 endfunction()
 
-foreach(folder base core env storage node transport library server chaos chaos/runner lab scenarios bench cluster compatibility
-               examples fuzz mutations packaging style tla)
+# tools/test.sh and tests/platforms/macos.sh also name the folders that every system builds.
+set(folders core chaos chaos/runner scenarios)
+# Some tests in the other folders watch and disturb processes with means that only Linux has.
+if(CMAKE_SYSTEM_NAME STREQUAL Linux)
+  list(APPEND folders base env storage node transport library server lab bench cluster compatibility examples fuzz
+                      mutations packaging style tla)
+endif()
+foreach(folder IN LISTS folders)
   add_subdirectory(${folder})
 endforeach()

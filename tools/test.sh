@@ -3,21 +3,22 @@
 #
 # ctest runs one process per test binary or shard. This script counts the GoogleTest cases in the XML reports. A process
 # that fails without a failed test case (because of a crash, a timeout or a sanitizer report at exit) counts as one failure.
-set -uo pipefail
+set -o pipefail
 cd "$(dirname "$0")/.."
 
 preset=$1 build=build/$1 jobs=$2
 shift 2
-if [[ $(uname) != Linux ]]; then
-  echo 'The tests need Linux. Here you can run make scenarios, make sim and make cluster.' >&2
-  exit 1
-fi
 case "$preset$*" in
   release) minutes='14 minutes to build everything, 6 for the tests' ;;
-  release*) minutes='14 minutes to build everything, and less than 6 for the tests' ;;
+  release*) minutes='14 minutes to build, less than 6 for the tests' ;;
   *) minutes='several times as long as make test' ;;
 esac
-echo "Building, then running all tests except those of the dashboard (tools/web.sh test). Time on two idle cores: $minutes."
+if [[ $(uname) == Linux ]]; then
+  echo 'Building, then running all tests but those of the dashboard (tools/web.sh test).'
+  echo "Time on two idle cores: $minutes."
+else
+  echo 'Building, then running tests/core, tests/chaos and tests/scenarios.'
+fi
 tools/build.sh "$preset" "$jobs" || { echo '0 passed, 1 failed'; exit 1; }
 
 reports=$PWD/$build/test-reports
@@ -68,6 +69,7 @@ fi
 ((status == 0 || failed > 0)) || failed=1
 ((passed > 0 || failed > 0)) || failed=1
 
+[[ $(uname) == Linux ]] || echo 'Only tests/{core,chaos,scenarios} ran. The rest was left out: run it on Linux.'
 ((skipped == 0)) || echo "$skipped skipped"
 echo "$passed passed, $failed failed"
 ((failed == 0))

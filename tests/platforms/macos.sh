@@ -1,6 +1,7 @@
 #!/bin/bash
-# Compiles the programs for macOS on arm64, with Zig's clang and its copy of Apple's headers. This neither links nor
-# runs anything. It uses the headers of the libraries that newest.sh has installed, and that build's generated code.
+# Compiles the programs and the portable tests for macOS on arm64, with Zig's clang and its copy of Apple's headers. This
+# neither links nor runs anything. It uses the headers of the libraries that newest.sh has installed, and that build's
+# generated code.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 
@@ -11,6 +12,7 @@ tools/venv.sh build/zig-venv tests/platforms/requirements.txt
 compile() {
   build/zig-venv/bin/python -m ziglang c++ -target aarch64-macos -std=c++20 -O0 -g0 -w -DNDEBUG -I. -Iinclude \
     -isystem build/newest/generated -isystem "$prefix/include" -DRAFTLY_VERSION='"0"' -DCPPHTTPLIB_OPENSSL_SUPPORT \
+    -DRAFTLY_TEST_SOURCE_DIR='""' -DRAFTLY_BIN_DIR='""' \
     -DCPPHTTPLIB_DISABLE_MACOSX_AUTOMATIC_ROOT_CERTIFICATES -c "$1" -o "build/macos/${1//\//_}.o"
 }
 export -f compile
@@ -18,7 +20,8 @@ export prefix
 
 # The unity files of the build list most sources in batches. The other sources are compiled one by one.
 mkdir -p build/macos
-"$prefix/bin/ninja" -C build/newest -t commands raftly-{server,client,lab,sim,scenarios,bench} |
+"$prefix/bin/ninja" -C build/newest -t commands raftly-{server,client,lab,sim,scenarios,bench} \
+  tests/{core,chaos,chaos/runner,scenarios}/all |
   sed -n 's/.* -c \([^ ]*\)$/\1/p' | sed "s|^$PWD/||" | grep -v '/raftly_os\.dir/' |
   cat - <(printf '%s\n' base/os/{common,portable}.cc) | xargs -P "$jobs" -n 1 bash -c 'compile "$0"'
-echo 'All sources of the programs compile for macOS.'
+echo 'All sources of the programs and of the portable tests compile for macOS.'
