@@ -9,26 +9,40 @@ cd "$(dirname "$0")/.."
 preset=$1 jobs=$2
 shift 2
 
-# Exits if CMake is too old. cmake/compiler.cmake checks the compiler.
-check_cmake() {
-  local version
-  command -v cmake >/dev/null || return 0
-  version=$(cmake --version | sed -n 's/^cmake version //p')
-  [[ $version =~ ^([0-9]+)\.([0-9]+) ]] && ((BASH_REMATCH[1] * 100 + BASH_REMATCH[2] < 325)) || return 0
-  cat >&2 <<END
-CMake $version is too old: Raftly needs CMake 3.25, g++ 12 and libraries as new
-as those of Debian 12 or Ubuntu 24.04. On an older system, run Raftly in
-containers: docker compose up
-END
+# Refuse an old CMake before anything is installed. cmake/compiler.cmake checks the compiler.
+version=$(cmake --version 2>/dev/null | sed -n 's/^cmake version //p') || true
+if [[ $version =~ ^([0-9]+)\.([0-9]+) ]] && ((BASH_REMATCH[1] * 100 + BASH_REMATCH[2] < 325)); then
+  echo "CMake $version is too old: Raftly needs CMake 3.25 or newer." >&2
+  tools/deps.sh --without-root >&2
   exit 1
-}
-check_cmake
+fi
 
 # Two builds in one directory would damage it, so the second one waits.
 mkdir -p build
 if command -v flock >/dev/null; then
   exec 9>"build/$preset.lock"
   flock -n 9 || { echo "Waiting for another build in build/$preset."; flock 9; }
+fi
+
+# A build directory contains absolute paths, so it is useless after the checkout was copied or renamed.
+cache=build/$preset/CMakeCache.txt
+cached() { sed -n "s/^$1:INTERNAL=//p" "$cache"; }
+if [[ -e $cache && ! $(cached CMAKE_HOME_DIRECTORY) -ef . ]]; then
+  echo "build/$preset belongs to another checkout, so the build starts from scratch."
+  rm -rf "build/$preset"
+fi
+
+# It also cannot switch to or from the compiler of a conda environment.
+environment=
+[[ -z $CONDA_PREFIX || ! -x $CONDA_PREFIX/bin/g++ ]] || environment=$CONDA_PREFIX
+if [[ -e $cache && $(cached RAFTLY_ENVIRONMENT) != "$environment" ]]; then
+  if [[ -z $environment ]]; then
+    printf '%s\n' "build/$preset was built in a conda environment. Run make clean, or activate it:" \
+      "  conda activate $(cached RAFTLY_ENVIRONMENT)" >&2
+    exit 1
+  fi
+  echo "build/$preset was built outside this environment, so it starts from scratch."
+  rm -rf "build/$preset"
 fi
 
 # Install and look for only those libraries that the targets need.
@@ -43,18 +57,13 @@ for target in "$@"; do
 done
 groups=(build ${with_server:+server} ${with_tests:+test})
 tools/deps.sh "${groups[@]}"
-check_cmake  # deps.sh may have installed it
 
-# A build directory contains absolute paths, so it is useless after the checkout was copied or renamed.
-cache=build/$preset/CMakeCache.txt
-if [[ -e $cache && ! $(sed -n 's/^CMAKE_HOME_DIRECTORY:INTERNAL=//p' "$cache") -ef . ]]; then
-  echo "build/$preset belongs to another checkout, so the build starts from scratch."
-  rm -rf "build/$preset"
-fi
+options=("-DRAFTLY_ENVIRONMENT:INTERNAL=$environment" "-DRAFTLY_PORTABLE=${RAFTLY_PORTABLE:-OFF}")
+# The compiler of a conda environment must not get the system's libraries.
+[[ -z $environment ]] || options+=("-DCMAKE_PREFIX_PATH=$environment" '-DCMAKE_IGNORE_PREFIX_PATH=/usr;/usr/local;/')
 
 # A build directory keeps the parts that it has, so that switching between targets rebuilds nothing. But if it is new, or
 # if the last configuration has failed, it gets only the parts that are needed.
-options=("-DRAFTLY_PORTABLE=${RAFTLY_PORTABLE:-OFF}")
 if [[ ! -e build/$preset/build.ninja || -e build/$preset/configure.failed ]]; then
   options+=(-DRAFTLY_BUILD_SERVER=OFF -DRAFTLY_BUILD_TESTS=OFF)
 fi
@@ -66,7 +75,9 @@ if ! tools/with_dots.sh bash -c 'cmake "$@" >"$0" 2>&1' "build/$preset/configure
   touch "build/$preset/configure.failed"
   cat "build/$preset/configure.log" >&2
   ! grep -q 'Raftly needs these libraries' "build/$preset/configure.log" ||
-    printf 'This command installs the libraries:\n\n  %s\n\n' "$(tools/deps.sh --print "${groups[@]}")" >&2
+    printf 'This command installs the libraries:\n\n  %s\n' "$(tools/deps.sh --print "${groups[@]}")" >&2
+  [[ -n $environment ]] || ! grep -qE 'Raftly needs these libraries|compiler is too old' "build/$preset/configure.log" ||
+    tools/deps.sh --without-root >&2
   exit 1
 fi
 tools/with_dots.sh cmake --build "build/$preset" --parallel "$jobs" ${1:+--target "$@"}

@@ -5,20 +5,39 @@
 #   server   also the server and its client
 #   test     what the tests and the benchmarks need in addition
 #
-# With apt, the script installs what is missing. Without root permissions and sudo, it prints the command and fails.
-# With dnf, pacman or Homebrew, it installs nothing: it prints the command if a program is missing. --print only prints
-# the command. The other groups are for developers, and name the packages of Debian 12.
+# With apt or Homebrew, the script installs what is missing. With dnf or pacman, and in the conda environment of
+# environment.yml, it installs nothing: it says what to do if a program is missing. --print only prints the command.
+# The other groups are for developers, and name the packages of Debian 12.
+#
+# `deps.sh --without-root` prints how to build without the system's packages.
 set -eo pipefail
 
+without_root() {
+  [[ $OSTYPE != linux* ]] || echo '
+conda can provide the compiler and all libraries, and needs no root. Get it from
+https://conda-forge.org/download/, run these commands, and try again:
+
+  conda env create -f environment.yml
+  conda activate raftly
+'
+}
+fail() { { printf '%s\n' "$@"; without_root; } >&2; exit 1; }
+
 print=
-[[ $1 != --print ]] || { print=yes; shift; }
+case $1 in
+  --print) print=yes; shift ;;
+  --without-root) without_root; exit ;;
+esac
 manager=
 for manager in apt-get dnf pacman brew ''; do ! command -v "$manager" >/dev/null || break; done
+# The compiler of a conda environment does not use the system's libraries.
+[[ -z $CONDA_PREFIX || ! -x $CONDA_PREFIX/bin/g++ ]] || manager=conda
 
-packages=() tools=() remark=
+packages=() tools=() formulae=() remark=
 # need DEBIAN FEDORA ARCH HOMEBREW adds the packages that provide one thing. "-" means that the system includes it.
 need() {
-  case $manager in dnf) shift 1 ;; pacman) shift 2 ;; brew) shift 3 ;; esac
+  [[ $4 == - ]] || formulae+=($4)
+  case $manager in dnf) shift 1 ;; pacman) shift 2 ;; esac
   [[ $1 == - ]] || packages+=($1)
 }
 
@@ -91,21 +110,34 @@ case $manager in
   apt-get) install="${sudo}apt-get update && ${sudo}apt-get install -y --no-install-recommends" ;;
   dnf) install="${sudo}dnf install -y" ;;
   pacman) install="${sudo}pacman -S --needed" ;;
-  brew) install='brew install' ;;
+  brew) install='brew install' packages=("${formulae[@]}") ;;
+  conda) install='conda env update -f environment.yml' packages=() ;;
   *) install='# Install what your system offers for these packages of Debian:' ;;
 esac
+if [[ -z $manager && $OSTYPE == darwin* ]]; then
+  install='brew install' packages=("${formulae[@]}") remark='  # needs Homebrew: https://brew.sh'
+fi
 if [[ -n $print ]]; then
   echo "$install ${packages[*]}$remark"
   exit
 fi
 
 missing=()
+announce() { echo "Installing: ${missing[*]}" | fold -s -w 80; }
+
+if [[ $manager == brew ]]; then
+  prefix=$(brew --prefix)
+  for package in "${packages[@]}"; do [[ -d $prefix/opt/$package ]] || missing+=("$package"); done
+  ((${#missing[@]} == 0)) || { announce; brew install "${missing[@]}"; }
+  missing=()
+fi
+
 if [[ $manager != apt-get ]]; then
   for tool in "${tools[@]}"; do command -v "$tool" >/dev/null || missing+=("$tool"); done
   ((${#missing[@]})) || exit 0
-  printf 'These programs are missing: %s\nPlease run this command, and try again:\n\n  %s\n\n' \
-    "${missing[*]}" "$install ${packages[*]}$remark" >&2
-  exit 1
+  echo "These programs are missing: ${missing[*]}" >&2
+  [[ $manager != brew && $manager != conda ]] || fail 'Please install them, and try again.'
+  fail 'Please run this command, and try again:' '' "  $install ${packages[*]}$remark"
 fi
 
 # A package may have been renamed, in which case its successor provides the old name.
@@ -119,12 +151,14 @@ if ((EUID != 0)); then
   if command -v sudo >/dev/null && { sudo -n true 2>/dev/null || [[ -t 0 ]]; }; then
     as_root=(sudo)
   else
-    printf 'Packages are missing. Please run this command, and try again:\n\n  %s\n\n' "$install ${missing[*]}" >&2
-    exit 1
+    fail 'Packages are missing. If you have root permissions, run this command:' '' "  $install ${missing[*]}"
   fi
 fi
 
-echo "Installing: ${missing[*]}" | fold -s -w 80
+announce
 apt_get() { "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get -q "$@"; }
-apt_get update
-apt_get install -y --no-install-recommends "${missing[@]}"
+apt_get update || fail 'apt could not update its package lists, so nothing was installed.'
+if [[ " $* " == *' build '* ]] && ! apt-get satisfy --simulate 'cmake (>= 3.25)' 'g++ (>= 4:12)' >/dev/null; then
+  fail 'apt cannot provide CMake 3.25 and g++ 12 or newer, so nothing was installed.'
+fi
+apt_get install -y --no-install-recommends "${missing[@]}" || fail 'apt could not install the packages.'

@@ -126,7 +126,8 @@ jobs:
           sh -exc "$install"
       - run: make test
 
-  # `make test` needs Linux, so this job tries the targets that a learner uses, with the bash 3.2 of macOS.
+  # Tries the targets that a learner uses, with the bash 3.2 of macOS. They install their formulae themselves. The runner
+  # has no Docker.
   macos:
     runs-on: macos-latest
     timeout-minutes: 90
@@ -140,10 +141,6 @@ jobs:
       - uses: ./.github/actions/compiler-cache
         with:
           name: macos
-      - name: Install the packages with the command that users are shown
-        run: |
-          install=$(tools/deps.sh --print server test)
-          sh -exc "$install"
       - run: make scenario NAME=split-brain-2011
       - run: make sim SEEDS=1-20
       - run: make bench ThreeNodePropose REPETITIONS=1
@@ -163,6 +160,9 @@ jobs:
           curl --silent --show-error --fail localhost:8003/keys/hello | grep world
           kill -- -$!
           until grep -q 'The cluster has stopped' cluster.log; do sleep 1; done
+      - run: make build
+      - run: make test
+      - run: make install PREFIX="$RUNNER_TEMP/raftly"
 
   publish:
     if: startsWith(github.ref, 'refs/tags/v') && github.event_name == 'push'

@@ -10,8 +10,10 @@ import unittest
 
 from support import ROOT, main
 
-# The scripts behind make cluster, scenario, sim, lab and bench.
-FIRST_SCRIPTS = [ROOT / "tools" / f"{name}.sh" for name in ("build", "certificates", "cluster", "deps", "with_dots")]
+# The scripts behind make build, cluster, test, scenario, sim, lab, bench, install and docker-up.
+FIRST_SCRIPTS = [ROOT / "tools" / f"{name}.sh" for name in ("build", "certificates", "cluster", "deps", "docker", "test", "with_dots")]
+FIRST_SCRIPTS += [ROOT / "packaging/manuals" / name for name in ("generate.sh", "candidates.sh", "completion.bash")]
+WITHOUT_ROOT = "conda env create -f environment.yml"
 NOT_ON_MACOS = {
     "bash 4": r"\b(mapfile|readarray|coproc)\b|(declare|local) -[Ang]|\[-\d\]|\$\{\w+(\^|,|@[A-Z])|\|&|&>>|;;&|wait -n",
     "set -u, which rejects empty arrays in bash 3": r"^set -\w*u",
@@ -20,56 +22,118 @@ NOT_ON_MACOS = {
 }
 
 
-class DependenciesTest(unittest.TestCase):
-    def deps(self, programs, *arguments):
-        """Runs deps.sh on a system that has only the given programs."""
-        with tempfile.TemporaryDirectory() as folder:
-            for program in programs:
-                pathlib.Path(folder, program).symlink_to(shutil.which("false"))
-            return subprocess.run([ROOT / "tools/deps.sh", *arguments], env={"PATH": folder}, text=True, capture_output=True)
+class FakeSystemTest(unittest.TestCase):
+    """Runs copies of the scripts on a system that has only a few basic programs, and those that the test adds."""
+
+    def setUp(self):
+        self.root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        shutil.copytree(ROOT / "tools", self.root / "tools")
+        (self.root / "bin").mkdir()
+        for name in "awk bash cat dirname env fold grep mkdir rm sed sleep tail touch tr uniq".split():
+            (self.root / "bin" / name).symlink_to(shutil.which(name))
+
+    def add(self, names, script="exit 1", folder="bin"):
+        for name in names.split():
+            (self.root / folder / name).write_text(f"#!/bin/sh\n{script}\n")
+            (self.root / folder / name).chmod(0o755)
+
+    def call(self, command, **environment):
+        return subprocess.run(f"tools/{command}".split(), cwd=self.root, env={"PATH": self.root / "bin", **environment},
+                              text=True, capture_output=True, stdin=subprocess.DEVNULL)
+
+
+class DependenciesTest(FakeSystemTest):
+    BUILD_TOOLS = "g++ cmake ninja pkg-config gzip"
+
+    def add_apt(self, failing):
+        self.add("dpkg-query", "echo 'ii  gzip '")
+        self.add("sudo", '[ "$1" = -n ] || exec "$@"')
+        self.add("apt-get", f'case "$*" in *{failing}*) exit 100; esac; echo apt-get "$@"')
 
     def test_each_package_manager_gets_its_own_command(self):
-        commands = {
-            "dnf": r"dnf install -y gcc-c\+\+ .* grpc-devel ",
-            "pacman": r"pacman -S --needed gcc .* grpc ",
-            "brew": r"\n  brew install cmake .* grpc ",
-        }
+        commands = {"pacman": r"pacman -S --needed gcc .* grpc ", "dnf": r"dnf install -y gcc-c\+\+ .* grpc-devel "}
         for manager, command in commands.items():
-            result = self.deps([manager, "cmake"], "server")
+            self.add(f"{manager} cmake")
+            result = self.call("deps.sh server")
             self.assertEqual(result.returncode, 1)
             self.assertIn("missing: g++ ninja ", result.stderr)
             self.assertRegex(result.stderr, command)
+            self.assertIn(WITHOUT_ROOT, result.stderr)
+
+    def test_homebrew_installs_only_missing_formulae_without_sudo(self):
+        self.add(f"{self.BUILD_TOOLS} sudo python3")
+        self.add("brew", 'if [ "$1" = --prefix ]; then pwd; else echo brew "$@"; shift; cd opt; mkdir "$@"; fi')
+        for formula in ("cmake", "ninja", "pkgconf", "openssl"):
+            (self.root / "opt" / formula).mkdir(parents=True)
+        self.assertIn("\nbrew install isa-l abseil nlohmann-json\n", self.call("deps.sh build python").stdout)
+        again = self.call("deps.sh build")
+        self.assertEqual((again.returncode, again.stdout), (0, ""))
+
+    def test_mac_without_homebrew_is_told_to_get_it(self):
+        message = self.call("deps.sh server", OSTYPE="darwin24").stderr
+        self.assertRegex(message, r"\n  brew install cmake .* grpc .*https://brew.sh")
+        self.assertNotIn(WITHOUT_ROOT, message)
+
+    def test_apt_is_not_used_in_a_conda_environment_with_a_compiler(self):
+        self.add_apt(failing="nothing")
+        self.assertIn("apt-get -q install", self.call("deps.sh build", CONDA_PREFIX=self.root).stdout)
+        self.add(self.BUILD_TOOLS)
+        result = self.call("deps.sh build", CONDA_PREFIX=self.root)
+        self.assertEqual((result.returncode, result.stdout, result.stderr), (0, "", ""))
+
+    def test_conda_is_offered_and_nothing_installed_if_apt_fails_or_is_too_old(self):
+        for failing in ("update", "satisfy", "install"):
+            self.add_apt(failing)
+            result = self.call("deps.sh build")
+            self.assertEqual(result.returncode, 1)
+            self.assertNotIn("apt-get -q install", result.stdout)
+            self.assertIn(WITHOUT_ROOT, result.stderr)
 
     def test_nothing_is_printed_if_the_programs_exist(self):
-        result = self.deps(["dnf", "g++", "cmake", "ninja", "pkg-config", "gzip"], "build")
+        self.add(f"dnf {self.BUILD_TOOLS}")
+        result = self.call("deps.sh build")
         self.assertEqual((result.returncode, result.stdout, result.stderr), (0, "", ""))
 
     def test_lab_needs_no_libraries_of_the_server(self):
-        command = self.deps(["apt-get"], "--print", "build").stdout
+        self.add("apt-get")
+        command = self.call("deps.sh --print build").stdout
         self.assertIn("libabsl-dev", command)
         self.assertNotRegex(command, "grpc|proto|httplib|prometheus|gtest")
 
 
-class OldToolsTest(unittest.TestCase):
-    def build(self, cmake_version):
-        """Runs build.sh with a CMake of that version, and with a deps.sh that only says that it has run."""
-        root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        (root / "tools").mkdir()
-        shutil.copy(ROOT / "tools/build.sh", root / "tools")
-        for name, text in (("cmake", f"echo cmake version {cmake_version}"), ("deps.sh", "echo installing; exit 1")):
-            (root / "tools" / name).write_text(f"#!/bin/sh\n{text}\n")
-            (root / "tools" / name).chmod(0o755)
-        environment = {"PATH": f"{root}/tools:{os.environ['PATH']}"}
-        return subprocess.run([root / "tools/build.sh", "release", "1"], env=environment, text=True, capture_output=True)
-
+class BuildTest(FakeSystemTest):
     def test_old_cmake_is_refused_before_anything_is_installed(self):
-        result = self.build("3.22.1")
+        self.add("cmake", "echo cmake version 3.22.1")
+        self.add("brew", "echo installing")
+        result = self.call("build.sh release 1")
         self.assertEqual((result.returncode, result.stdout), (1, ""))
         self.assertIn("CMake 3.22.1 is too old", result.stderr)
+        self.assertIn(WITHOUT_ROOT, result.stderr)
 
     def test_newer_cmake_is_accepted(self):
+        self.add("deps.sh", "echo installing; exit 1", "tools")
         for version in ("3.25.0", "4.0.1-rc1"):
-            self.assertEqual(self.build(version).stdout, "installing\n")
+            self.add("cmake", f"echo cmake version {version}")
+            self.assertEqual(self.call("build.sh release 1").stdout, "installing\n")
+
+    def test_build_of_a_conda_environment_is_neither_continued_nor_deleted_outside_of_it(self):
+        self.add("cmake g++", "true")
+        self.add("deps.sh", "echo installing", "tools")
+        cache = self.root / "build/dev/CMakeCache.txt"
+        cache.parent.mkdir(parents=True)
+        cache.write_text(f"CMAKE_HOME_DIRECTORY:INTERNAL={self.root}\nRAFTLY_ENVIRONMENT:INTERNAL={self.root}\n")
+        result = self.call("build.sh dev 1")
+        self.assertEqual((result.returncode, result.stdout), (1, ""))
+        self.assertIn(f"conda activate {self.root}", result.stderr)
+        self.assertEqual(self.call("build.sh dev 1", CONDA_PREFIX=self.root).returncode, 0)
+        self.assertTrue(cache.exists())
+        # A build with the system's compiler starts from scratch in an environment.
+        cache.write_text(f"CMAKE_HOME_DIRECTORY:INTERNAL={self.root}\n")
+        self.assertEqual(self.call("build.sh dev 1", CONDA_PREFIX=self.root).returncode, 0)
+        self.assertFalse(cache.exists())
+
+    def test_make_build_uses_the_preset(self):
+        self.assertIn("build.sh asan ", subprocess.check_output(["make", "-n", "build", "PRESET=asan"], cwd=ROOT, text=True))
 
     def test_old_compiler_is_refused(self):
         for name, version, refused in (("GNU", "11.4.0", True), ("GNU", "12.2.0", False), ("Clang", "13.0.1", True),
@@ -156,7 +220,13 @@ class UnitTest(unittest.TestCase):
             self.assertEqual(once.exists(), remains)
 
 
-class MacosTest(unittest.TestCase):
+class MacosTest(FakeSystemTest):
+    def test_make_test_runs_and_says_what_it_has_left_out(self):
+        self.add("uname", "echo Darwin")
+        self.add("build.sh", "mkdir -p build/release", "tools")
+        self.add("ctest", """cd build/release; mkdir test-reports; echo '<testsuite tests="2">' >test-reports/a.xml""")
+        self.assertRegex(self.call("test.sh release 1").stdout, r"left out.*\n2 passed, 0 failed\n$")
+
     def test_scripts_need_neither_bash_4_nor_gnu_tools(self):
         for script in FIRST_SCRIPTS:
             code = [line for line in script.read_text().splitlines() if not line.lstrip().startswith("#")]
