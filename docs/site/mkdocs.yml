@@ -82,5 +82,6 @@ nav:
   - Project:
       - CONTRIBUTING.md
       - CHANGELOG.md
+      - docs/original.md
       - docs/release-checks.md
       - Report a vulnerability: SECURITY.md
