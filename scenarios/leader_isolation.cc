@@ -87,7 +87,8 @@ Scenario LeaderIsolation() {
   return {
       .name = "leader-isolation-write-loss",
       .test = "TestChaosLeaderIsolation",
-      .incidents = {"stale-read", "acknowledged-by-index"},
+      .incidents = {"acknowledged-by-index", "stale-read"},
+      .watched_keys = {"x1", kAccount},
       .masks = {"check_quorum"},
       .why_masked = "It would make the old leader step down before it can give a wrong answer.",
       .premise =

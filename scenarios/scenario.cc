@@ -44,7 +44,8 @@ struct ScenarioResult {
 };
 
 // Runs the scenario's script once. Disables the safety mechanisms that are named in `off` or in `scenario.masks`.
-ScenarioResult RunOnce(const Scenario& scenario, const std::vector<std::string>& off, const PerformOptions& options) {
+ScenarioResult RunOnce(const Scenario& scenario, const std::vector<std::string>& off, const std::string& watched_key,
+                       const PerformOptions& options) {
   Experiment experiment{.nodes = scenario.nodes, .timings = options.real ? kRealTimings : Timings{}, .off = off};
   experiment.off.insert(experiment.off.end(), scenario.masks.begin(), scenario.masks.end());
   HarnessOptions setup{.nodes = scenario.nodes, .seed = options.seed, .timings = experiment.timings, .protections = {}};
@@ -68,7 +69,7 @@ ScenarioResult RunOnce(const Scenario& scenario, const std::vector<std::string>&
   scenario.script(run);
   if (traced) trace.Add(EventType::kClosing, {});
   if (run.unmet().empty()) run.Examine();
-  if (traced) result.story = StoryOf(trace, experiment);
+  if (traced) result.story = StoryOf(trace, experiment, watched_key);
   result.summary = run.summary();
   result.unmet = run.unmet();
   result.broken = run.broken();
@@ -78,10 +79,10 @@ ScenarioResult RunOnce(const Scenario& scenario, const std::vector<std::string>&
 }
 
 ScenarioResult RunWithRetries(const Scenario& scenario, const std::vector<std::string>& off,
-                              const PerformOptions& options) {
-  ScenarioResult result = RunOnce(scenario, off, options);
+                              const std::string& watched_key, const PerformOptions& options) {
+  ScenarioResult result = RunOnce(scenario, off, watched_key, options);
   for (int attempt = 1; options.real && attempt < kRealAttempts && !result.unmet.empty(); ++attempt) {
-    result = RunOnce(scenario, off, options);
+    result = RunOnce(scenario, off, watched_key, options);
   }
   return result;
 }
@@ -188,27 +189,29 @@ std::string UnprotectedRunText(const Incident& incident, const ScenarioResult& r
 }  // namespace
 
 Report Perform(const Scenario& scenario, const PerformOptions& options) {
+  RAFTLY_CHECK(scenario.watched_keys.size() == scenario.incidents.size(), "each incident needs a key to watch");
   Report report;
-  const ScenarioResult protected_run = RunWithRetries(scenario, {}, options);
+  const ScenarioResult protected_run = RunWithRetries(scenario, {}, scenario.watched_keys.front(), options);
   report.safe_with_protections = report.passed = NothingLost(protected_run);
   std::vector<std::string> protections;
   std::string unprotected_runs;
-  for (const std::string& name : scenario.incidents) {
-    const Incident* incident = FindIncident(name);
+  for (size_t i = 0; i < scenario.incidents.size(); ++i) {
+    const Incident* incident = FindIncident(scenario.incidents[i]);
     RAFTLY_CHECK(incident != nullptr, "a scenario names an incident that is not in lab/incidents");
     const std::vector<std::string>& off = incident->document.compare;
     protections.insert(protections.end(), off.begin(), off.end());
-    const ScenarioResult result = RunWithRetries(scenario, off, options);
+    const ScenarioResult result = RunWithRetries(scenario, off, scenario.watched_keys[i], options);
     report.violation_found.push_back(Shows(result, *incident));
     report.passed = report.passed && report.violation_found.back();
     absl::StrAppend(&unprotected_runs, UnprotectedRunText(*incident, result, protected_run.story),
                     TraceText(result.timeline, options.trace));
   }
   report.verdict = VerdictText(scenario, protected_run, report.passed);
-  report.text = absl::StrCat(
-      report.verdict, "\n", IntroductionText(scenario), protected_run.story.steps.empty() ? "" : "\n" + LogLegend(),
-      ProtectedRunText(protections, protected_run), TraceText(protected_run.timeline, options.trace), unprotected_runs,
-      Heading("Did this really happen?"), Wrapped("", scenario.origin), "\nSource: ", scenario.source, "\n");
+  report.text =
+      absl::StrCat(IntroductionText(scenario), protected_run.story.steps.empty() ? "" : "\n" + LogLegend(),
+                   ProtectedRunText(protections, protected_run), TraceText(protected_run.timeline, options.trace),
+                   unprotected_runs, Heading("Did this really happen?"), Wrapped("", scenario.origin),
+                   "\nSource: ", scenario.source, "\n\n", report.verdict);
   return report;
 }
 

@@ -24,6 +24,9 @@ struct Scenario {
   // Names of the failures (see lab/incidents) that this scenario must reproduce. For each failure, the scenario runs
   // once more, without the safety mechanisms that normally prevent that failure.
   std::vector<std::string> incidents;
+  // For each of `incidents`, the key of a write that the failure loses or hides. The story of that run highlights the
+  // write, and the story of the protected run highlights the first of them.
+  std::vector<std::string> watched_keys;
   // Safety mechanisms that are off in every run of this scenario, because they would hide the failure to be shown.
   std::vector<std::string> masks = {};
   std::string why_masked = {};  // how `masks` would hide the failure, in a sentence
@@ -51,7 +54,7 @@ struct Report {
   bool safe_with_protections = false;  // whether the run with the safety mechanisms on passed all checks
   std::vector<bool> violation_found;   // element i is true if Scenario::incidents[i] was reproduced
   std::string verdict;                 // PASS or FAIL, and a summary of the protected run
-  std::string text;                    // the verdict, followed by a section for each run
+  std::string text;                    // a section for each run, followed by the verdict
 };
 Report Perform(const Scenario& scenario, const PerformOptions& options);
 

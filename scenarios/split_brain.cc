@@ -59,6 +59,7 @@ Scenario SplitBrain() {
       .name = "split-brain-2011",
       .test = "TestChaosSplitBrain",
       .incidents = {"ack-before-quorum"},
+      .watched_keys = {"a1"},
       .masks = {"check_quorum"},
       .why_masked = "It would make the old leader step down before there are two leaders.",
       .premise =

@@ -89,6 +89,7 @@ Scenario StaleLog() {
       .name = "stale-log-elected-leader",
       .test = "TestChaosStaleElection",
       .incidents = {"stale-log-elected"},
+      .watched_keys = {"k11"},
       .masks = {"pre_vote"},
       .why_masked = "It would keep the follower from starting a real election.",
       .premise =

@@ -13,6 +13,9 @@ constexpr Index kMissed{15};  // the cluster commits up to this index while the 
 // The cluster commits up to this index before the scenario's second power failure.
 constexpr Index kAfterwards{20};
 
+constexpr const char* kTornKey = "k11";
+constexpr const char* kKeyOnTwoNodes = "k16";  // the first write that only two nodes have at the second power failure
+
 // Simulates an interrupted write: appends only the first part of the record for `entry` to the node's log. Returns the
 // number of bytes written. Recovery will read preallocated zeros in place of the missing part.
 size_t TearAt(Run& run, int node, const Entry& entry, FaultInjector::Fault& torn) {
@@ -83,8 +86,7 @@ void Script(Run& run) {
   auto other_down = run.inject.Crash(other);
   if (!run.CommitUpTo(leader, kAfterwards)) return;
   if (!SecondCrash(run, node, leader, other) || !run.Agree()) return;
-  // The first key is that of the torn record, and the second one that of the last write before the second crash.
-  if (!run.Get("k11") || !run.Get(absl::StrCat("k", kAfterwards.value))) return;
+  if (!run.Get(kTornKey) || !run.Get(kKeyOnTwoNodes)) return;
   run.Set("leader_after_second_crash", harness.id(harness.leader()));
   run.Set("observation", absl::StrCat(harness.id(node), " lost power twice and ends at index ",
                                       harness.status(node).last_index.value));
@@ -97,6 +99,7 @@ Scenario TornWrite() {
       .name = "wal-torn-write",
       .test = "TestChaosTornWrite",
       .incidents = {"torn-tail", "bit-rot"},
+      .watched_keys = {kKeyOnTwoNodes, kTornKey},
       .premise =
           "A follower loses power in the middle of a write. Later it is one of only two nodes that have five new "
           "writes, and both lose power.",

@@ -80,12 +80,14 @@ void TracedHarness::Read(int node, const std::string& key, Duration timeout, Rea
       });
 }
 
-Story StoryOf(const Trace& trace, const Experiment& experiment) {
+Story StoryOf(const Trace& trace, const Experiment& experiment, const std::string& watched_key) {
   // The scenario reports the violations itself, but a story needs at least one verdict.
   const LabResult result{.events = trace.notable_events(), .verdicts = {LabVerdict{}}};
   const auto fault = std::ranges::find(result.events, EventType::kFault, &TraceEvent::type);
   if (fault == result.events.end()) return {};
-  const auto call = std::ranges::find(fault, result.events.end(), EventType::kCall, &TraceEvent::type);
+  const auto call = std::find_if(fault, result.events.end(), [&](const TraceEvent& event) {
+    return event.type == EventType::kCall && event.Get(field::kKey) == watched_key;
+  });
   const uint64_t focus = call == result.events.end() ? 0 : call->Get(field::kOp);
   Story story = TellStory(experiment, result, {.focus = focus});
   std::erase_if(story.steps, [&](const StoryStep& step) { return step.events.back() < fault->position; });

@@ -32,8 +32,8 @@ class TracedHarness : public SimHarness {
   uint64_t crashes_ = 0;
 };
 
-// Returns the steps of the run from its first fault on, and highlights the first write after that fault. `experiment`
-// must have the run's nodes, timings and protections.
-Story StoryOf(const Trace& trace, const Experiment& experiment);
+// Returns the steps of the run from its first fault on, and highlights the first write of `watched_key` after that
+// fault. `experiment` must have the run's nodes, timings and protections.
+Story StoryOf(const Trace& trace, const Experiment& experiment, const std::string& watched_key);
 
 }  // namespace raftly

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <sstream>
 #include <string>
 #include <vector>
@@ -37,7 +38,7 @@ void ExpectShownBothWays(const std::string& name) {
 // Expects these keys in the result summary of the scenario `name`. The required keys are listed in scenarios/README.md.
 void ExpectKeys(const std::string& name, const std::vector<std::string>& keys) {
   const std::string text = Perform(*FindScenario(name), {}).text;
-  const std::string block = text.substr(0, text.find("\n\n"));
+  const std::string block = text.substr(text.rfind("\n\n"));
   for (const std::string& key : keys) EXPECT_THAT(block, HasSubstr("\n  " + key + ": "));
 }
 
@@ -88,7 +89,7 @@ TEST(Scenarios, DifferentSeedsGiveDifferentReports) {
 
 TEST(Scenarios, ReportsShowTheRunsWithAndWithoutTheProtection) {
   const std::string text = Perform(*FindScenario("split-brain-2011"), {}).text;
-  EXPECT_THAT(text, StartsWith("=== TestChaosSplitBrain ===\nPASS\nSummary:\n  old_leader_term: "));
+  EXPECT_THAT(text, HasSubstr("\n\n=== TestChaosSplitBrain ===\nPASS\nSummary:\n  old_leader_term: "));
   EXPECT_THAT(text, HasSubstr("check quorum, is off in every run. It would"));
   const size_t without = text.find("---- Without the protection");
   ASSERT_NE(without, std::string::npos);
@@ -99,7 +100,7 @@ TEST(Scenarios, ReportsShowTheRunsWithAndWithoutTheProtection) {
   EXPECT_THAT(first, HasSubstr("(1 *a1=v*)"));
   EXPECT_THAT(first, HasSubstr("That is harmless"));
   EXPECT_THAT(first, HasSubstr("sends the write a1=v again"));
-  EXPECT_THAT(first, HasSubstr("entries_overwritten: 5"));
+  EXPECT_THAT(text, HasSubstr("entries_overwritten: 5"));
   EXPECT_THAT(second, HasSubstr("[1 *a1=v*]"));
   EXPECT_THAT(second, HasSubstr("The confirmed write a1=v is gone."));
   EXPECT_THAT(second, HasSubstr("5 violations of the guarantee that an acknowledged write is in every log"));
@@ -125,6 +126,28 @@ TEST(Scenarios, EveryRunWithoutAProtectionEndsWithAWrongAnswerAndOtherLogs) {
   }
 }
 
+TEST(Scenarios, TheVerdictComesLastAndFitsOnAScreen) {
+  for (const Scenario& scenario : Scenarios()) {
+    const Report report = Perform(scenario, {.trace = true});
+    EXPECT_THAT(report.verdict, StartsWith("=== " + scenario.test + " ===\nPASS\nSummary:\n"));
+    EXPECT_THAT(report.text, ::testing::EndsWith("\n\n" + report.verdict));
+    EXPECT_LT(std::ranges::count(report.verdict, '\n'), 24);
+  }
+}
+
+TEST(Scenarios, EveryRunWithoutAProtectionWatchesTheWriteThatAReadMisses) {
+  for (const Scenario& scenario : Scenarios()) {
+    const std::vector<std::string> parts = absl::StrSplit(Perform(scenario, {}).text, "\n---- Without");
+    for (size_t i = 1; i < parts.size(); ++i) {
+      const std::string story = absl::StrJoin(absl::StrSplit(parts[i], absl::ByAnyChar(" \n"), absl::SkipEmpty()), " ");
+      const size_t mark = story.find('*');
+      ASSERT_NE(mark, std::string::npos) << parts[i];
+      const std::string key = story.substr(mark + 1, story.find('=', mark) - mark - 1);
+      EXPECT_THAT(story, ::testing::ContainsRegex("for " + key + "[.] [^.]*although the confirmed value"));
+    }
+  }
+}
+
 TEST(Scenarios, TellingTheStoryDoesNotChangeTheRun) {
   for (const Scenario& scenario : Scenarios())
     EXPECT_EQ(Perform(scenario, {}).verdict, Perform(scenario, {.story = false}).verdict);
@@ -145,7 +168,7 @@ TEST(Scenarios, AScenarioFailsIfTheRunWithTheProtectionViolatesAGuarantee) {
   unprotected.masks.emplace_back("quorum_commit");
   const Report report = Perform(unprotected, {});
   EXPECT_FALSE(report.safe_with_protections);
-  EXPECT_THAT(report.text, StartsWith("=== TestChaosSplitBrain ===\nFAIL\n"));
+  EXPECT_THAT(report.verdict, StartsWith("=== TestChaosSplitBrain ===\nFAIL\n"));
 }
 
 TEST(Scenarios, AScenarioFailsIfAPreconditionIsNotMet) {
