@@ -114,7 +114,6 @@ void ConcurrentPropose(benchmark::State& state) {
   Samples samples;
   Samples limit;
   Duration total{};
-  int64_t operations = 0;
   for ([[maybe_unused]] auto _ : state) {
     const size_t count = callers * 50;
     const Time begin = SteadyNow();
@@ -122,12 +121,10 @@ void ConcurrentPropose(benchmark::State& state) {
     const Duration took = SteadyNow() - begin;
     state.SetIterationTime(Seconds(took));
     total += took;
-    operations += static_cast<int64_t>(count);
     limit.Add(raw.Run(callers * kRecordBytes, kBlock));
   }
-  state.SetItemsProcessed(operations);
   ReportAgainst(state, "commit: 3 nodes, " + Counted(callers, "caller", "callers"), samples, limit);
-  const double rate = static_cast<double>(operations) / Seconds(total);
+  const double rate = static_cast<double>(samples.size()) / Seconds(total);
   if (callers == 1) one_caller = rate;
   if (one_caller > 0) state.counters["vs_c1"] = rate / one_caller;
   state.counters["p99/p50"] = samples.Quantile(0.99) / samples.Quantile(0.50);

@@ -59,10 +59,11 @@ inline void ReportPercentiles(benchmark::State& state, const std::string& operat
   state.counters["p99_us"] = samples.Quantile(0.99);
 }
 
-// Reports the percentiles of `samples`, and compares their median with that of `baseline`: the latencies of a reference
-// operation, such as a plain write and sync.
+// Reports the percentiles and the rate of `samples`, and compares their median with that of `baseline`: the latencies
+// of a reference operation, such as a plain write and sync.
 inline void ReportAgainst(benchmark::State& state, const std::string& operation, Samples& samples, Samples& baseline) {
   ReportPercentiles(state, operation, samples);
+  state.SetItemsProcessed(static_cast<int64_t>(samples.size()));
   state.counters["limit_us"] = baseline.Quantile(0.50);
   state.counters["ratio"] = samples.Quantile(0.50) / baseline.Quantile(0.50);
 }

@@ -9,7 +9,7 @@
 namespace raftly::bench {
 namespace {
 
-constexpr char kRowFormat[] = "%-40s %9s %9s%1s %9s %6s\n";
+constexpr char kRowFormat[] = "%-38s %7s %8s%1s %7s %8s %5s\n";
 constexpr double kSamplesForP99 = 100;
 
 std::optional<double> CounterOf(const benchmark::BenchmarkReporter::Run& run, const std::string& name) {
@@ -33,7 +33,8 @@ std::string TimeText(std::optional<double> microseconds) {
 }  // namespace
 
 bool TableReporter::ReportContext(const Context&) {
-  GetOutputStream() << absl::StrFormat(kRowFormat, "operation", "median", "p99", "", "limit", "ratio") << std::flush;
+  GetOutputStream() << absl::StrFormat(kRowFormat, "operation", "median", "p99", "", "ops/s", "limit", "ratio")
+                    << std::flush;
   return true;
 }
 
@@ -41,18 +42,21 @@ void TableReporter::ReportRuns(const std::vector<Run>& runs) {
   for (const Run& run : runs) {
     if (run.repetitions > 1 && run.aggregate_name != "median") continue;
     const auto median = CounterOf(run, "p50_us");
+    const auto rate = CounterOf(run, "items_per_second");
     const auto limit = CounterOf(run, "limit_us");
     const bool is_short = CounterOf(run, "samples").value_or(kSamplesForP99) < kSamplesForP99;
     has_short_run_ |= is_short;
     GetOutputStream() << absl::StrFormat(kRowFormat, run.report_label, TimeText(median),
-                                         TimeText(CounterOf(run, "p99_us")), is_short ? "*" : "", TimeText(limit),
+                                         TimeText(CounterOf(run, "p99_us")), is_short ? "*" : "",
+                                         rate ? absl::StrFormat("%.0f", *rate) : "-", TimeText(limit),
                                          median && limit ? absl::StrFormat("%.2f", *median / *limit) : "-")
                       << std::flush;
   }
 }
 
 void TableReporter::Finalize() {
-  GetOutputStream() << "\nlimit: the median of plain syncs, reads or gRPC calls of the same size.\n"
+  GetOutputStream() << "\nops/s: operations per second of all callers, who share syncs (group commit).\n"
+                       "limit: the median of plain syncs, reads or gRPC calls of the same size.\n"
                        "ratio: median / limit. At 1.00, Raftly adds nothing to what the machine needs.\n"
                     << (has_short_run_ ? "*: fewer than 100 samples, so this is the slowest one.\n" : "");
 }

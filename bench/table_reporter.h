@@ -1,4 +1,4 @@
-// Prints the results of raftly-bench as one table: operation, median, p99, and the ratio to the machine's limit.
+// Prints the results of raftly-bench as one table: operation, median, p99, rate, and the ratio to the machine's limit.
 #pragma once
 
 #include <benchmark/benchmark.h>
