@@ -11,7 +11,8 @@ dots() {
   done
 }
 
-dots >/dev/null &
+# The last `sleep` outlives this script, so it must not inherit the lock of build.sh.
+dots >/dev/null 9>&- &
 "$@"
 status=$?
 kill $! 2>/dev/null
