@@ -140,9 +140,12 @@ TEST(Scenarios, EveryRunWithoutAProtectionWatchesTheWriteThatAReadMisses) {
     const std::vector<std::string> parts = absl::StrSplit(Perform(scenario, {}).text, "\n---- Without");
     for (size_t i = 1; i < parts.size(); ++i) {
       const std::string story = absl::StrJoin(absl::StrSplit(parts[i], absl::ByAnyChar(" \n"), absl::SkipEmpty()), " ");
-      const size_t mark = story.find('*');
+      // The marked write may appear only in the beginning that this run shares with the first one.
+      const bool shares = story.find("begins like the first one") != std::string::npos;
+      const std::string told = shares ? story + parts[0].substr(parts[0].find("---- With")) : story;
+      const size_t mark = told.find('*');
       ASSERT_NE(mark, std::string::npos) << parts[i];
-      const std::string key = story.substr(mark + 1, story.find('=', mark) - mark - 1);
+      const std::string key = told.substr(mark + 1, told.find('=', mark) - mark - 1);
       EXPECT_THAT(story, ::testing::ContainsRegex("for " + key + "[.] [^.]*although the confirmed value"));
     }
   }
