@@ -234,6 +234,18 @@ describe("SettingsTab", () => {
     expect(bodies("/api/cluster/config")).toEqual([{ election_timeout_ms: 300, heartbeat_ms: 40 }]);
   });
 
+  it.each([
+    ["a reset", () => press("Reset")],
+    ["an edit", () => type("Heartbeat", "41")],
+  ])("no longer calls the timings applied after %s", async (_, change) => {
+    answers["POST /api/cluster/config"] = { body: { nodes: [row("node1"), row("node2")] } };
+    show();
+    press("Apply to all nodes");
+    await screen.findByText("Applied to all 2 nodes");
+    change();
+    expect(screen.queryByText(/^Applied/)).toBeNull();
+  });
+
   it("rejects a heartbeat that is not below the timeout, and warns about one above half of it", async () => {
     show();
     await screen.findByText("node2");

@@ -26,7 +26,7 @@ interface SettingsTabProps {
 
 export function SettingsTab({ selected, onSelect }: SettingsTabProps) {
   const dispatch = useDispatch();
-  const { nodes, busy, applied, apply } = useTimings();
+  const { nodes, busy, applied, apply, forgetApplied } = useTimings();
   // The user's edits to the election timeout and heartbeat. While undefined, the fields show the current values.
   const [draft, setDraft] = useState<TimingsDraft>();
   const inForce = nodes.find(({ error }) => !error);
@@ -42,8 +42,12 @@ export function SettingsTab({ selected, onSelect }: SettingsTabProps) {
     event.preventDefault();
     if (typeof timings !== "string") void apply(timings);
   };
+  const edit = (edited: TimingsDraft) => {
+    setDraft(edited);
+    forgetApplied();
+  };
   const reset = () => {
-    setDraft(draftOf(DEFAULT_TIMINGS));
+    edit(draftOf(DEFAULT_TIMINGS));
     dispatch({ type: "preferences", change: { autoHealMs: defaultPreferences.autoHealMs } });
   };
 
@@ -56,7 +60,7 @@ export function SettingsTab({ selected, onSelect }: SettingsTabProps) {
             label="Election timeout"
             unit="ms"
             text={shown.electionTimeout}
-            onChange={(electionTimeout) => setDraft({ ...shown, electionTimeout })}
+            onChange={(electionTimeout) => edit({ ...shown, electionTimeout })}
             onFocus={() => onSelect("election-timeout")}
           />
           <NumberField
@@ -64,7 +68,7 @@ export function SettingsTab({ selected, onSelect }: SettingsTabProps) {
             label="Heartbeat"
             unit="ms"
             text={shown.heartbeat}
-            onChange={(heartbeat) => setDraft({ ...shown, heartbeat })}
+            onChange={(heartbeat) => edit({ ...shown, heartbeat })}
             onFocus={() => onSelect("heartbeat")}
           />
           <AutoHealField onFocus={() => onSelect("auto-heal")} />

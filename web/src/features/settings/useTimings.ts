@@ -45,7 +45,7 @@ export function useTimings() {
     [dispatch],
   );
 
-  return { nodes, busy, applied, apply };
+  return { nodes, busy, applied, apply, forgetApplied: () => setApplied(undefined) };
 }
 
 function outcomeOf(rows: NodeConfig[]): Applied {
