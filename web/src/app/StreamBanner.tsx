@@ -1,3 +1,4 @@
+import { dashboardUrl } from "@/components/dashboardUrl";
 import { Spinner } from "@/components/Spinner";
 import { formatDuration } from "@/components/time";
 import { useNow } from "@/components/useNow";
@@ -11,6 +12,7 @@ export function StreamBanner() {
   const lost = status === "reconnecting";
   const now = useNow(500, lost);
   if (!lost) return null;
+  const own = members?.members.find(({ id }) => id === servedBy);
   const others = members?.members.filter(({ id, http }) => id !== servedBy && http) ?? [];
   return (
     <section
@@ -24,7 +26,7 @@ export function StreamBanner() {
       {assessedAt > 0 && <span>The data below is {formatDuration(now - assessedAt)} old.</span>}
       {others.length > 0 && <span>Try the dashboard of</span>}
       {others.map(({ id, http }) => (
-        <a key={id} href={`//${http}/`} className="font-medium underline">
+        <a key={id} href={dashboardUrl(http, own?.http)} className="font-medium underline">
           {id}
         </a>
       ))}

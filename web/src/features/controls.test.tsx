@@ -1,11 +1,11 @@
 // Tests the tabs with controls.
-import { fireEvent, screen, waitFor, within } from "@testing-library/react";
+import { act, fireEvent, screen, waitFor, within } from "@testing-library/react";
 import { beforeEach, describe, expect, it, vi } from "vitest";
 import { ChaosTab } from "@/features/chaos/ChaosTab";
 import { KvTab } from "@/features/kv/KvTab";
 import { ScenariosTab } from "@/features/scenarios/ScenariosTab";
 import { SettingsTab } from "@/features/settings/SettingsTab";
-import { cluster, health, isolated, renderWith, storeWith } from "@/test/fixtures";
+import { cluster, health, isolated, members, renderWith, storeWith } from "@/test/fixtures";
 import type { Run } from "@/state/run";
 
 const fetch = vi.fn<typeof globalThis.fetch>();
@@ -136,6 +136,19 @@ describe("ChaosTab", () => {
     await waitFor(() => expect(bodies("/api/cluster/chaos/loss")).toHaveLength(1));
   });
 
+  it.each([
+    ["isolate", { node: "node2" }],
+    ["partition", { a: "node2", b: "node3" }],
+    ["delay", { node: "node2" }],
+    ["loss", { node: "node2" }],
+  ])("spares the page's own node with the defaults of %s", async (kind, targets) => {
+    const { store } = show(kind);
+    act(() => store.dispatch({ type: "servedBy", node: "node1" }));
+    fireEvent.submit(document.querySelector("form")!);
+    await screen.findByRole("alert");
+    expect(bodies(`/api/cluster/chaos/${kind}`)).toMatchObject([targets]);
+  });
+
   it("does not send a delay that is out of range", () => {
     show("delay");
     fireEvent.change(screen.getByRole("spinbutton", { name: "Delay" }), { target: { value: "6000" } });
@@ -179,6 +192,21 @@ describe("KvTab", () => {
     expect(await screen.findByText("Forwarded by node1 to the leader node2")).toBeInTheDocument();
     expect(bodies("/keys/hello")).toEqual([{ value: "world" }]);
     expect(store.get().timeline.events[0]).toMatchObject({ kind: "kv", title: "PUT hello" });
+  });
+
+  it.each([
+    ["node2", true],
+    ["node3", false],
+  ])("blames an error on the page's node2 only if it is cut off (%s is isolated)", async (target, blamed) => {
+    answers["PUT /keys/hello"] = { status: 503, body: { error: "no leader" } };
+    const nodes = members([{ id: "node1" }, { id: "node2" }, { id: "node3" }]);
+    const store = storeWith({ cluster: cluster(), health: health(), chaos: isolated(target), members: nodes });
+    store.dispatch({ type: "servedBy", node: "node2" });
+    renderWith(<KvTab selected="put" onSelect={vi.fn()} active />, store);
+    press("PUT");
+    const result = (await screen.findByText("no leader")).closest("li")!;
+    expect(result.textContent!.includes("node2, which serves this page, is cut off")).toBe(blamed);
+    expect(within(result).queryByRole("link")?.getAttribute("href")).toBe(blamed ? "//node1:8000/" : undefined);
   });
 
   it("sends a stale read if it is selected", async () => {

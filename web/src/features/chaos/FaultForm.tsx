@@ -35,15 +35,18 @@ const ACTIONS: Record<Fault["kind"], string> = {
 export function FaultForm({ kind, nodes, leader }: FaultFormProps) {
   const health = useSelector(currentHealth);
   const mustConfirm = useSelector(mustConfirmFaults);
+  const servedBy = useSelector((state) => state.connection.servedBy);
   const [unconfirmed, setUnconfirmed] = useState<Fault>();
   const [draft, setDraft] = useState<Draft>(initialDraft);
   const [busy, setBusy] = useState(false);
   const [problem, setProblem] = useState<string>();
   const change = (part: Partial<Draft>) => setDraft((before) => ({ ...before, ...part }));
   const chosen = withoutRemovedNodes(draft, nodes);
-  const fault = parseFault(kind, chosen, nodes);
-  const node = chosen.node || nodes[0]!;
-  const other = chosen.other || nodes.find((id) => id !== node)!;
+  // The node that serves this page is the last choice, because a fault there also hits the page's own requests.
+  const targets = [...nodes].sort((a, b) => Number(a === servedBy) - Number(b === servedBy));
+  const fault = parseFault(kind, chosen, targets);
+  const node = chosen.node || targets[0]!;
+  const other = chosen.other || targets.find((id) => id !== node)!;
   const forMs = Number(draft.seconds) * 1000;
 
   const inject = async (confirmed: Fault) => {

@@ -8,7 +8,7 @@ export const DURATION_S = { min: 1, max: 3_600 };
 export const LOSS_PERCENT = { min: 5, max: 95, step: 5 };
 
 export interface Draft {
-  // The node that the fault targets. "" selects the cluster's first node.
+  // The node that the fault targets. "" selects the first of the nodes that parseFault() gets.
   node: string;
   other: string;
   // `delay_ms`, `jitter_ms` and `seconds` are strings, because the user's input may not be a valid number yet.

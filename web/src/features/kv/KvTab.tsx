@@ -1,3 +1,4 @@
+import { CutOffNote } from "@/components/CutOffNote";
 import { SegmentedControl } from "@/components/SegmentedControl";
 import { Explainer } from "@/components/Explainer";
 import { EXPLAINERS } from "@/features/kv/explainers";
@@ -25,7 +26,8 @@ export function KvTab({ selected, onSelect, active }: KvTabProps) {
     <>
       <div className="space-y-3 p-3">
         <SegmentedControl label="Operation" options={KINDS} selected={kind} onSelect={onSelect} />
-        <div hidden={kind !== "keys"}>
+        <div hidden={kind !== "keys"} className="space-y-3">
+          <CutOffNote />
           <KeysPanel active={active && kind === "keys"} />
         </div>
         <div hidden={kind === "keys"} className="space-y-3">

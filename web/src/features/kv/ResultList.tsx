@@ -1,4 +1,5 @@
 import { classNames } from "@/components/classNames";
+import { CutOffNote } from "@/components/CutOffNote";
 import { describeRouting, type OperationResult } from "@/features/kv/operation";
 import { useSelector } from "@/state/hooks";
 
@@ -8,7 +9,7 @@ export function ResultList({ results }: { results: readonly OperationResult[] })
   return (
     <ol aria-label="Responses, newest first" aria-live="polite" className="space-y-1.5">
       {results.map((result, i) => (
-        <Result key={results.length - i} result={result} route={describeRouting(result, servedBy)} />
+        <Result key={results.length - i} result={result} route={describeRouting(result, servedBy)} newest={i === 0} />
       ))}
     </ol>
   );
@@ -23,7 +24,13 @@ const STYLES = {
 // Maximum number of characters of a value that are shown. A value may be 1 MiB long.
 const MAX_SHOWN_CHARS = 1_000;
 
-function Result({ result: { operation, status, elapsedMs, text }, route }: { result: OperationResult; route: string }) {
+interface ResultProps {
+  result: OperationResult;
+  route: string;
+  newest: boolean;
+}
+
+function Result({ result: { operation, status, elapsedMs, text }, route, newest }: ResultProps) {
   const style = STYLES[status === 404 ? "absent" : status >= 200 && status < 300 ? "good" : "bad"];
   return (
     <li data-status={status} className={classNames("rounded-md border px-2.5 py-1.5", style.box)}>
@@ -39,6 +46,7 @@ function Result({ result: { operation, status, elapsedMs, text }, route }: { res
         {status === 404 ? "Key not found." : text.slice(0, MAX_SHOWN_CHARS)}
       </p>
       <p className="text-xs text-muted">{route}</p>
+      {newest && status >= 500 && <CutOffNote />}
     </li>
   );
 }

@@ -1,6 +1,7 @@
 import { addMember } from "@/api/members";
 import type { MemberRole, Members } from "@/api/types";
 import { classNames } from "@/components/classNames";
+import { CutOffNote } from "@/components/CutOffNote";
 import { Explainer } from "@/components/Explainer";
 import { EXPLAINERS } from "@/features/members/explainers";
 import { MemberRow } from "@/features/members/MemberRow";
@@ -22,7 +23,11 @@ export function MembersTab() {
     <>
       <div className="space-y-3 p-3">
         {permissionError && <p className="text-xs text-muted">{permissionError}</p>}
-        {outside && <p className="text-down">{servedBy}, which serves this page, is no longer a member.</p>}
+        {outside ? (
+          <p className="text-down">{servedBy}, which serves this page, is no longer a member.</p>
+        ) : (
+          <CutOffNote />
+        )}
         {list.length === 0 ? (
           <p className="text-muted">Waiting for data from the cluster.</p>
         ) : (
