@@ -14,6 +14,8 @@ export interface Problem {
   evidence: string;
   // Instructions for the operator. Commands are enclosed in backticks.
   action: string;
+  // A shell command that cures the problem; absent if there is none.
+  command?: string;
   // The page of the documentation that explains the problem, as a path in the repository.
   docs: string;
 }

@@ -1,7 +1,7 @@
-import { act, screen, within } from "@testing-library/react";
-import { expect, it } from "vitest";
+import { act, fireEvent, screen, within } from "@testing-library/react";
+import { expect, it, vi } from "vitest";
 import { Overview } from "@/app/Overview";
-import { cluster, health, renderWith, send, silentNode3, status, storeWith } from "@/test/fixtures";
+import { cluster, health, problem, renderWith, send, silentNode3, status, storeWith } from "@/test/fixtures";
 
 const value = (name: string) => document.querySelector(`[data-pill=${name}] [data-value]`)?.textContent;
 const replicating = () => document.querySelectorAll("[data-kind=replication]").length;
@@ -9,10 +9,11 @@ const replicating = () => document.querySelectorAll("[data-kind=replication]").l
 it("shows the server's assessment, although every node reports that it is fine", () => {
   renderWith(<Overview />, storeWith({ cluster: cluster(), health: silentNode3() }));
   expect(["health", "voters", "margin"].map(value)).toEqual(["▲ Degraded", "2/3", "0 voters"]);
-  const problem = within(screen.getByRole("region", { name: "Problems (1)" })).getByRole("listitem");
-  expect(problem).toHaveTextContent(/node3 is ill.*for 41 s.*Seen\.What to do: Run this\./);
-  expect(within(problem).getByText("this").tagName).toBe("CODE");
+  const item = within(screen.getByRole("region", { name: "Problems (1)" })).getByRole("listitem");
+  expect(item).toHaveTextContent(/node3 is ill.*for 41 s.*Seen\.What to do: Run this\./);
+  expect(within(item).getByText("this").tagName).toBe("CODE");
   expect(screen.getByRole("row", { name: /node3/ })).toHaveTextContent("443");
+  expect(within(item).queryByRole("button")).toBeNull();
   expect(replicating()).toBe(1);
 });
 
@@ -45,4 +46,17 @@ it("claims nothing if the stream is open but the server repeats an old assessmen
   expect(value("health")).toBe("? Unknown");
   send(store, { type: "health", timestamp: 9_500, data: health(3, { timestamp: 9_500 }) });
   expect(value("health")).toBe("✓ Healthy");
+});
+
+it.each(["HTTPS", "plain HTTP"])("shows the command that cures a problem, and copies it over %s", async (origin) => {
+  const command = "raftly-client node1:8000 member replace node3";
+  const copied = vi.fn();
+  vi.stubGlobal("navigator", origin === "HTTPS" ? { clipboard: { writeText: copied } } : {});
+  document.execCommand = () => !fireEvent.copy(document, { clipboardData: { setData: copied } });
+  const problems = [problem("directory_lost", "node3", { command })];
+  renderWith(<Overview />, storeWith({ cluster: cluster(), health: { ...silentNode3(), problems } }));
+  expect(screen.getByText(command).tagName).toBe("CODE");
+  fireEvent.click(screen.getByRole("button", { name: "Copy" }));
+  await screen.findByText("Copied");
+  expect(copied.mock.lastCall).toContain(command);
 });

@@ -1,5 +1,6 @@
 import type { Health, Problem } from "@/api/health";
 import { classNames } from "@/components/classNames";
+import { CopyButton } from "@/components/CopyButton";
 import { styleOfProblem } from "@/components/healthStyles";
 import { Panel } from "@/components/Panel";
 import { formatDuration, formatTime } from "@/components/time";
@@ -26,7 +27,7 @@ export function Problems() {
 }
 
 function ProblemItem({ problem, health }: { problem: Problem; health: Health }) {
-  const { kind, severity, node, since, evidence, action, docs } = problem;
+  const { kind, severity, node, since, evidence, action, command, docs } = problem;
   const { glyph, text } = styleOfProblem(problem);
   return (
     <li data-problem={`${kind}/${node}`} className="space-y-1 py-2.5 text-sm wrap-anywhere first:pt-0">
@@ -43,6 +44,14 @@ function ProblemItem({ problem, health }: { problem: Problem; health: Health }) 
       </p>
       <p className="rounded-md bg-raised px-2.5 py-1.5">
         <strong className="font-semibold">What to do:</strong> <WithCommands text={action} />
+        {command && (
+          <span className="my-1.5 flex items-start gap-2">
+            <code className="min-w-0 flex-1 rounded-md border border-line bg-panel px-2 py-2 font-mono text-xs whitespace-pre-wrap select-all">
+              {command}
+            </code>
+            <CopyButton text={async () => command}>Copy</CopyButton>
+          </span>
+        )}
         {docs && (
           <span className="block pt-0.5 text-xs text-muted">
             Details in Raftly’s repository: <code className="font-mono select-all">{docs}</code>

@@ -3,7 +3,7 @@ import { useMemo, useRef } from "react";
 import { parseDocument } from "@/api/engine";
 import type { LabDocument } from "@/api/lab";
 import { Button } from "@/components/Button";
-import { CopyButton } from "@/features/lab/CopyButton";
+import { CopyButton } from "@/components/CopyButton";
 import { formatDocument } from "@/features/lab/document";
 import { TaskStatus } from "@/features/lab/tasks/TaskStatus";
 import { useTask } from "@/features/lab/tasks/useTask";

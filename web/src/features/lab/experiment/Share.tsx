@@ -2,9 +2,9 @@
 import { savedReport, savePage } from "@/api/engine";
 import type { LabDocument } from "@/api/lab";
 import { Button } from "@/components/Button";
+import { CopyButton } from "@/components/CopyButton";
 import { formatAddress, type ViewName } from "@/features/lab/address/address";
 import { LAB_PATH } from "@/features/lab/address/paths";
-import { CopyButton } from "@/features/lab/CopyButton";
 import { download } from "@/features/lab/experiment/download";
 import type { Lab } from "@/features/lab/experiment/useLab";
 import { Menu, MenuItem } from "@/features/lab/Menu";

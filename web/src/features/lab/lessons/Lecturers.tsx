@@ -1,7 +1,7 @@
 // Links for lecturers: to the current screen, to the teaching notes, and to the licence.
 import type { Lesson } from "@/api/lessons";
+import { CopyButton } from "@/components/CopyButton";
 import { pathOf } from "@/features/lab/address/paths";
-import { CopyButton } from "@/features/lab/CopyButton";
 import { linkTo, type Place } from "@/features/lab/lessons/place";
 import { TextLink } from "@/features/lab/lessons/Stage";
 import { Menu, MenuItem } from "@/features/lab/Menu";

@@ -2,9 +2,9 @@
 // disturbance becomes an action of an experiment, which the engine then simulates again from the start.
 import { useCallback, useEffect, useRef, useState } from "react";
 import { Button } from "@/components/Button";
+import { CopyButton } from "@/components/CopyButton";
 import { SegmentedControl } from "@/components/SegmentedControl";
 import { linkToExperiment } from "@/features/lab/address/paths";
-import { CopyButton } from "@/features/lab/CopyButton";
 import { prefersReducedMotion } from "@/features/lab/player/useClock";
 import { Cluster } from "@/features/lab/sandbox/Cluster";
 import { DEMONSTRATIONS } from "@/features/lab/sandbox/demonstrations";

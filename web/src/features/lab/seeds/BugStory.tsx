@@ -1,9 +1,9 @@
 // Tells the story of a shrunk run, and links to the same run in the lab's editor.
 import { useEffect, useState } from "react";
 import type { Story } from "@/api/story";
+import { CopyButton } from "@/components/CopyButton";
 import { formatAddress, FREE } from "@/features/lab/address/address";
 import { LAB_PATH, linkToExperiment } from "@/features/lab/address/paths";
-import { CopyButton } from "@/features/lab/CopyButton";
 import { runTitlesOf } from "@/features/lab/story/rows";
 import { StoryView } from "@/features/lab/story/StoryView";
 

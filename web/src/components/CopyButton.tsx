@@ -3,7 +3,7 @@ import { Button } from "@/components/Button";
 
 const CONFIRMATION_MS = 2000;
 
-// Copies a text to the clipboard. Pages served over plain HTTP have no clipboard, so a dialog shows the text there.
+// Copies a text to the clipboard. If the browser refuses, a dialog shows the text.
 export function CopyButton({ text, children }: { text: () => Promise<string>; children: ReactNode }) {
   const [copied, setCopied] = useState(false);
   useEffect(() => {
@@ -17,7 +17,8 @@ export function CopyButton({ text, children }: { text: () => Promise<string>; ch
       await navigator.clipboard.writeText(value);
       setCopied(true);
     } catch {
-      prompt("The browser does not let this page use the clipboard. Copy the text from here:", value);
+      if (copyWithCommand(value)) setCopied(true);
+      else prompt("The browser does not let this page use the clipboard. Copy the text from here:", value);
     }
   };
   return (
@@ -25,4 +26,16 @@ export function CopyButton({ text, children }: { text: () => Promise<string>; ch
       {copied ? "Copied" : children}
     </Button>
   );
+}
+
+// Pages served over plain HTTP lack navigator.clipboard, but may use this older interface. Returns whether it worked.
+function copyWithCommand(text: string): boolean {
+  const fill = (event: ClipboardEvent) => {
+    event.clipboardData?.setData("text/plain", text);
+    event.preventDefault();
+  };
+  document.addEventListener("copy", fill);
+  const copied = document.execCommand("copy");
+  document.removeEventListener("copy", fill);
+  return copied;
 }
