@@ -60,3 +60,14 @@ it.each(["HTTPS", "plain HTTP"])("shows the command that cures a problem, and co
   await screen.findByText("Copied");
   expect(copied.mock.lastCall).toContain(command);
 });
+
+it.each([
+  ["directory_lost", "Directory lost"],
+  ["address_wrong", "Address wrong"],
+])("names the problem %s instead of a partition", (kind, label) => {
+  const nodes = cluster(3, { node3: { state: "PreCandidate", leader_id: "" } });
+  const problems = [problem(kind, "node3")];
+  renderWith(<Overview />, storeWith({ cluster: nodes, health: { ...silentNode3(), problems } }));
+  expect(value("health")).toBe("▲ Degraded");
+  expect(document.querySelector("[data-mark=node3]")).toHaveTextContent(label);
+});

@@ -1,4 +1,5 @@
 import type { Problem } from "@/api/health";
+import { DISABLING_PROBLEMS } from "@/state/nodes";
 import type { ShownHealth } from "@/state/state";
 
 // How each state of health is shown. The word and the symbol are enough to distinguish the states without colours.
@@ -12,9 +13,9 @@ export const HEALTH_STYLES = {
 
 export const SEVERITY_STYLES = { warning: HEALTH_STYLES.degraded, critical: HEALTH_STYLES.critical };
 
-// Whether a problem of this kind means that a node is down or cut off.
+// Whether a problem of this kind means that a node takes no part in the cluster.
 export function isNodeLost(kind: Problem["kind"]): boolean {
-  return kind === "node_unreachable" || kind === "not_acknowledging";
+  return kind === "node_unreachable" || kind === "not_acknowledging" || kind in DISABLING_PROBLEMS;
 }
 
 // A lost node is red, as in the topology, although it is only a warning for the cluster.

@@ -4,8 +4,9 @@ import { isPartitioned } from "@/state/links";
 import { roleOf } from "@/state/members";
 
 // Selects how a node is drawn. "down" is a node that the page's server cannot reach, and that is not known to answer
-// the leader. "partitioned" is a running node that an injected fault isolates, or that has lost contact with the
-// leader. "leaving" is a follower that is being removed from the cluster. "candidate" includes pre-candidates.
+// the leader, or a node with one of the DISABLING_PROBLEMS. "partitioned" is a running node that an injected fault
+// isolates, or that has lost contact with the leader. "leaving" is a follower that is being removed from the cluster.
+// "candidate" includes pre-candidates.
 export type NodeStatus = "leader" | "follower" | "learner" | "leaving" | "candidate" | "down" | "partitioned";
 
 export interface NodeView {
@@ -19,6 +20,12 @@ export interface NodeView {
   problems: Problem[];
 }
 
+// The kinds of problems that keep a node out of the cluster although the network works, with the node's label.
+export const DISABLING_PROBLEMS: Partial<Record<string, string>> = {
+  directory_lost: "Directory lost",
+  address_wrong: "Address wrong",
+};
+
 export function nodeViews(
   cluster: Cluster | null,
   chaos: ChaosState | null,
@@ -30,6 +37,9 @@ export function nodeViews(
   return cluster.nodes.map((node) => {
     const role = roleOf(members, node.id);
     const assessed = health?.nodes.find(({ id }) => id === node.id);
+    const problems = health?.problems.filter((problem) => problem.node === node.id) ?? [];
+    const trouble = !assessed?.acknowledging && problems.map(({ kind }) => DISABLING_PROBLEMS[kind]).find(Boolean);
+    if (trouble) return { node, status: "down", label: trouble, role, health: assessed, problems };
     const { status, label } =
       !node.reachable && assessed?.acknowledging
         ? appearanceOf({ ...node, state: node.id === health?.leader_id ? "Leader" : "Follower" }, role, node.id)
@@ -37,7 +47,6 @@ export function nodeViews(
     // A node that still follows the leader is not cut off, even if a slow disk keeps it from acknowledging.
     const silent = assessed?.acknowledging === false && !!health?.leader_id && node.leader_id !== health.leader_id;
     const cutOff = status !== "down" && (silent || isPartitioned(chaos, node.id, ids));
-    const problems = health?.problems.filter((problem) => problem.node === node.id) ?? [];
     return { node, status: cutOff ? "partitioned" : status, label, role, health: assessed, problems };
   });
 }
