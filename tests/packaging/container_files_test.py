@@ -121,6 +121,13 @@ class SimulatorJobTest(unittest.TestCase):
 
 
 class DashboardTest(unittest.TestCase):
+    def test_health_and_the_basics_of_raft_are_on_the_first_screen(self):
+        # A unit of the grid is 38 pixels high, so 15 units fit below Grafana's toolbars in a window of 720 pixels.
+        for title in ("Health", "Problems", "Term", "Node state", "Committed and applied index", "WAL sync duration",
+                      "Replication lag per peer"):
+            place = panels(title=title)[-1]["gridPos"]
+            self.assertLessEqual(place["y"] + place["h"], 15, title)
+
     def test_timelines_show_their_mappings(self):
         # With the colour mode "thresholds", which is the default, Grafana shows ranges such as "2+" instead.
         modes = {panel["fieldConfig"]["defaults"]["color"]["mode"] for panel in panels(type="state-timeline")}
