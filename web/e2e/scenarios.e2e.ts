@@ -67,6 +67,9 @@ const steps = (id: string) =>
     .locator(`[data-scenario="${id}"] li`)
     .evaluateAll((items) => items.map((item) => item.getAttribute("data-status")));
 
+const lane = (name: string) =>
+  dashboard.page.locator(`[data-scenario] [data-lane="${name}"]`).getAttribute("aria-label");
+
 const untilAllDone = (id: string) => expect.poll(async () => [...new Set(await steps(id))]).toEqual(["done"]);
 
 // Lists all keys. The header keeps this request from counting as a client of the cluster.
@@ -93,6 +96,7 @@ describe("a complete run", () => {
     const [before, after] = numbers(facts["Commit index"]);
     expect(after! - before!).toBeGreaterThanOrEqual(5);
     await untilAllDone("happy-path");
+    await expect.poll(async () => (await lane("Writes"))?.split("; ")).toHaveLength(5);
     await dashboard.waitForTimelineEvent("scenario", "Happy path: passed");
   });
 
@@ -107,6 +111,9 @@ describe("a complete run", () => {
     expect(after).toBeGreaterThan(before!);
     expect(facts["Time without a leader"]).toMatch(/^\d+ ms$/);
     await untilAllDone("leader-crash");
+    await expect.poll(() => lane("Fault")).toContain(`${leader} is isolated`);
+    await expect.poll(() => lane(leader)).toMatch(new RegExp(`Leader in term ${before} .*Follower in term ${after} `));
+    await expect.poll(async () => lane(await cluster.leader())).toContain(`Leader in term ${after} `);
     await expect.poll(() => cluster.leader()).not.toBe(leader);
   });
 

@@ -24,8 +24,10 @@ afterEach(async () => {
   await dashboard.close();
 });
 
+// Opens the dashboard of a follower, which can still write when the leader is isolated.
 async function open(hash: string, options: BrowserContextOptions = {}): Promise<void> {
-  dashboard = await Dashboard.open(browser, cluster.url(), hash, { deviceScaleFactor: 1, ...options });
+  const follower = (await cluster.leader()) === "node1" ? "node2" : "node1";
+  dashboard = await Dashboard.open(browser, cluster.url(follower), hash, { deviceScaleFactor: 1, ...options });
   await dashboard.waitForPill("health", "Healthy");
 }
 
@@ -74,12 +76,15 @@ it(
   },
 );
 
-it("the verdict of a scenario", async () => {
+it("the picture and the verdict of a scenario", async () => {
   await open("#/scenarios/leader-crash", { viewport: { width: 1280, height: 800 } });
+  // The picture includes the seconds before and after the run.
+  await dashboard.page.waitForTimeout(3_000);
   await dashboard.press("Run");
   await dashboard.page.locator('[data-outcome="passed"]').waitFor();
   await dashboard.waitForPill("health", "Healthy");
-  await shoot("verdict");
+  await dashboard.page.waitForTimeout(3_000);
+  await shoot("dashboard-failure");
 });
 
 it("the confirmation of a fault", async () => {

@@ -26,7 +26,7 @@ interface TabMessage {
 
 const STREAM_URL = `${PATH_PREFIX}/api/events?include=chaos,commands,health,links,members`;
 // The connection counts as lost after this time without data. Normally, the server sends a status every 500 ms.
-const IDLE_TIMEOUT_MS = 2_500;
+export const IDLE_TIMEOUT_MS = 2_500;
 // How long the browser's EventSource may try to reconnect before we replace it with a new one.
 const BROWSER_RETRY_MS = 6_000;
 const FIRST_RETRY_MS = 500;

@@ -55,16 +55,20 @@ export async function withCurrentLease(change: Write): Promise<Write> {
   }
 }
 
-// Sends a write, several times if necessary. Before each retry it calls `onRetry` with the reason.
+// Sends a write, several times if necessary. Before each retry it calls `onRetry` with the reason. It passes each
+// attempt to `onSend`.
 export async function write(
   change: Write,
   idempotencyKey: string,
   onRetry: (why: string) => void = () => undefined,
+  onSend: (attempt: Promise<WriteResponse>) => void = () => undefined,
 ): Promise<WriteResponse> {
   let unknownOutcome: unknown;
   for (let attempt = 0; ; ++attempt) {
     try {
-      return await send(change, idempotencyKey);
+      const response = send(change, idempotencyKey);
+      onSend(response);
+      return await response;
     } catch (error) {
       if (isOutcomeUnknown(error)) unknownOutcome = error;
       const temporary = isOutcomeUnknown(error) || (error instanceof RequestError && error.status === 503);

@@ -11,3 +11,18 @@ export function formatDuration(ms: number): string {
   if (minutes < 60) return seconds % 60 === 0 ? `${minutes} min` : `${minutes} min ${seconds % 60} s`;
   return hours < 48 ? `${hours} h ${minutes % 60} min` : `${Math.floor(hours / 24)} days`;
 }
+
+export interface Period {
+  from: number;
+  to: number;
+}
+
+// Returns the position of a time on the time axis, from 0 to 100.
+export function percentOf(time: number, { from, to }: Period): number {
+  return Math.min(100, Math.max(0, (100 * (time - from)) / (to - from)));
+}
+
+// Returns the style that puts an absolutely positioned element on the time axis.
+export function place({ from, to }: Period, range: Period) {
+  return { right: `${100 - percentOf(to, range)}%`, width: `${percentOf(to, range) - percentOf(from, range)}%` };
+}

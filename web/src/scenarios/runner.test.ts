@@ -251,11 +251,7 @@ describe("the keys of a scenario", () => {
   it("are attached to a lease, which is revoked even after an error", async () => {
     vi.mocked(putKey).mockRejectedValueOnce(new RequestError("disk full", 507));
     await runToTheEnd("happy-path");
-    expect(putKey).toHaveBeenCalledWith(
-      "lab/happy-path/7/1",
-      expect.any(String),
-      expect.objectContaining({ lease: 7 }),
-    );
+    expect(putKey).toHaveBeenCalledWith("lab/7/1", "v1", expect.objectContaining({ lease: 7 }));
     expect(revokeLease).toHaveBeenCalledExactlyOnceWith(7);
   });
 

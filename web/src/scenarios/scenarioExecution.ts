@@ -32,7 +32,7 @@ export class ScenarioExecution implements ScenarioContext {
     this.#scenario = scenario;
     this.#signal = signal;
     this.#confirmed = confirmed;
-    this.#keys = new TemporaryKeys(scenario.id, signal);
+    this.#keys = new TemporaryKeys(store, signal);
     this.recording = new Recorder(store);
   }
 

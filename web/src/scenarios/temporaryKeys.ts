@@ -1,6 +1,8 @@
 import { putKey } from "@/api/keys";
 import { grantLease, revokeLease } from "@/api/leases";
 import { getErrorMessage, type ApiResponse } from "@/api/request";
+import { recordWrite } from "@/state/lanes";
+import type { AppStore } from "@/state/state";
 
 const TTL_MS = 60_000;
 
@@ -11,14 +13,15 @@ export class TemporaryKeys {
   #count = 0;
 
   constructor(
-    private readonly scenario: string,
+    private readonly store: AppStore,
     private readonly signal: AbortSignal,
   ) {}
 
   async write(): Promise<ApiResponse<undefined>> {
-    const { scenario, signal } = this;
+    const { store, signal } = this;
     const lease = (this.#lease ??= await grantLease(TTL_MS, signal));
-    return putKey(`lab/${scenario}/${lease}/${++this.#count}`, new Date().toISOString(), { lease, signal });
+    const count = ++this.#count;
+    return recordWrite(store.dispatch, putKey(`lab/${lease}/${count}`, `v${count}`, { lease, signal }));
   }
 
   // Deletes the keys. Returns a sentence for the user if that fails.

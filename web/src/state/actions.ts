@@ -1,6 +1,7 @@
 import type { History } from "@/api/health";
 import type { Frame } from "@/api/types";
 import type { StreamStatus } from "@/api/eventStream";
+import type { SeenWrite } from "@/state/lanes";
 import type { Preferences } from "@/state/preferences";
 import type { RunAction } from "@/state/run";
 
@@ -16,4 +17,5 @@ export type Action =
   | { type: "history"; history: History }
   | { type: "history_failed"; error: string }
   | { type: "preferences"; change: Partial<Preferences> }
+  | SeenWrite
   | RunAction;

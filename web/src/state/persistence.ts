@@ -1,6 +1,7 @@
 // Saves state in the browser, so that it survives a reload. Preferences are shared by all browser tabs. The timeline
 // and the scenario results are saved per tab.
 import { PATH_PREFIX } from "@/api/pathPrefix";
+import type { Lanes } from "@/state/lanes";
 import { AUTO_HEAL_MS, defaultPreferences, type Preferences } from "@/state/preferences";
 import type { Run } from "@/state/run";
 import { initialState, type AppStore, type State } from "@/state/state";
@@ -13,15 +14,18 @@ const WRITE_AFTER_MS = 250;
 interface Session {
   timeline: Timeline;
   latest: Record<string, Run>;
+  lanes: Lanes["runs"];
 }
 
 export function restore(): State {
   const session = read<Session>(sessionStorage, SESSION);
   const runs = Object.values(session?.latest ?? {});
+  const endedLanes = Object.entries(session?.lanes ?? {}).map(([id, { seen }]) => [id, { seen, until: 0 }] as const);
   return {
     ...initialState,
     preferences: validPreferences(read<Preferences>(localStorage, PREFERENCES)),
     timeline: validTimeline(session?.timeline),
+    lanes: { recent: [], runs: Object.fromEntries(endedLanes) },
     runs: { running: null, latest: Object.fromEntries(runs.map((run) => [run.scenario, endInterruptedRun(run)])) },
   };
 }
@@ -33,10 +37,10 @@ export function persist(store: AppStore): void {
   const save = () => {
     clearTimeout(timer);
     timer = undefined;
-    const { preferences, timeline, runs } = store.get();
+    const { preferences, timeline, runs, lanes } = store.get();
     if (preferences !== saved.preferences) write(localStorage, PREFERENCES, preferences);
-    if (timeline !== saved.timeline || runs !== saved.runs) {
-      write(sessionStorage, SESSION, { timeline, latest: runs.latest } satisfies Session);
+    if (timeline !== saved.timeline || runs !== saved.runs || lanes.runs !== saved.lanes.runs) {
+      write(sessionStorage, SESSION, { timeline, latest: runs.latest, lanes: lanes.runs } satisfies Session);
     }
     saved = store.get();
   };

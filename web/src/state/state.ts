@@ -3,6 +3,7 @@ import type { Action } from "@/state/actions";
 import { initialConnection, reduceConnection, type Connection } from "@/state/connection";
 import { initialClusterState, reduceClusterState, type ClusterState } from "@/state/clusterState";
 import { initialHistory, reduceHistory, type HistoryState } from "@/state/history";
+import { emptyLanes, reduceLanes, type Lanes } from "@/state/lanes";
 import { installedRules } from "@/state/links";
 import { nodeViews } from "@/state/nodes";
 import { defaultPreferences, type Preferences } from "@/state/preferences";
@@ -15,6 +16,7 @@ export interface State {
   clusterState: ClusterState;
   history: HistoryState;
   timeline: Timeline;
+  lanes: Lanes;
   runs: Runs;
   preferences: Preferences;
 }
@@ -26,16 +28,19 @@ export const initialState: State = {
   clusterState: initialClusterState,
   history: initialHistory,
   timeline: emptyTimeline,
+  lanes: emptyLanes,
   runs: initialRuns,
   preferences: defaultPreferences,
 };
 
 export function reduce(state: State, action: Action): State {
+  const clusterState = reduceClusterState(state.clusterState, action);
   const next: State = {
     connection: reduceConnection(state.connection, action),
-    clusterState: reduceClusterState(state.clusterState, action),
+    clusterState,
     history: reduceHistory(state.history, action),
     timeline: reduceTimeline(state.timeline, action, state.connection),
+    lanes: reduceLanes(state.lanes, action, clusterState.chaos),
     runs: "scenario" in action ? reduceRuns(state.runs, action) : state.runs,
     preferences: action.type === "preferences" ? { ...state.preferences, ...action.change } : state.preferences,
   };

@@ -1,8 +1,7 @@
+import { FAULT_COLORS } from "@/components/faultColors";
 import { formatDuration } from "@/components/time";
 import { WithShortNames } from "@/components/WithShortNames";
 import { useActiveFaults, useSelector } from "@/state/hooks";
-
-const COLORS = { drop: "text-down", loss: "text-candidate", delay: "text-delayed" };
 
 export function ActiveFaults() {
   const faults = useActiveFaults();
@@ -16,7 +15,7 @@ export function ActiveFaults() {
       <ul className="divide-y divide-line wrap-anywhere">
         {faults.map(({ action, text, expiresAt }) => (
           <li key={text} className="flex items-baseline justify-between gap-x-3 py-1">
-            <span className={`font-medium ${COLORS[action]}`}>
+            <span className={`font-medium ${FAULT_COLORS[action]}`}>
               <WithShortNames text={text} />
             </span>
             <span className="shrink-0 text-xs text-muted">

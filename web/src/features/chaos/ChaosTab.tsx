@@ -1,4 +1,5 @@
 import { useMemo } from "react";
+import { Lanes } from "@/components/lanes/Lanes";
 import { SegmentedControl } from "@/components/SegmentedControl";
 import { Explainer } from "@/components/Explainer";
 import type { Fault } from "@/api/chaos";
@@ -36,6 +37,7 @@ export function ChaosTab({ selected, onSelect }: ChaosTabProps) {
             {nodes.length === 1 ? "A single-node cluster has no links to break." : "Waiting for data from the cluster."}
           </p>
         )}
+        <Lanes />
         <ActiveFaults />
       </div>
       <Explainer {...EXPLAINERS[kind]} />

@@ -1,6 +1,7 @@
 import type { PointerEvent } from "react";
-import { formatTime } from "@/components/time";
-import { axisTop, formatValue, pathOf, percentOf, type Series, type TimeRange } from "@/features/history/series";
+import { percentOf } from "@/components/time";
+import { TimeAxis } from "@/components/TimeAxis";
+import { axisTop, formatValue, pathOf, type Series, type TimeRange } from "@/features/history/series";
 
 interface ChartProps {
   title: string;
@@ -65,16 +66,6 @@ export function Chart({ title, series, range, shownTime, pointing, onPoint }: Ch
           </li>
         ))}
       </ul>
-    </div>
-  );
-}
-
-export function TimeAxis({ range: { from, to } }: { range: TimeRange }) {
-  return (
-    <div aria-hidden="true" className="col-start-2 flex justify-between py-0.5 text-2xs text-muted tabular-nums">
-      {[from, (from + to) / 2, to].map((time, i) => (
-        <span key={i}>{formatTime(time)}</span>
-      ))}
     </div>
   );
 }

@@ -2,11 +2,11 @@ import { Fragment } from "react";
 import type { History } from "@/api/health";
 import { classNames } from "@/components/classNames";
 import { isNodeLost, wordsOf } from "@/components/healthStyles";
-import { formatTime } from "@/components/time";
+import { formatTime, place } from "@/components/time";
+import { TimeAxis } from "@/components/TimeAxis";
 import { useShortName } from "@/components/useShortName";
-import { TimeAxis } from "@/features/history/Chart";
-import { observedPeriod, problemPeriods, type Period, type ProblemPeriod } from "@/features/history/periods";
-import { percentOf, type TimeRange } from "@/features/history/series";
+import { observedPeriod, problemPeriods, type ProblemPeriod } from "@/features/history/periods";
+import type { TimeRange } from "@/features/history/series";
 import { useSelector } from "@/state/hooks";
 
 const COLORS = { warning: "bg-[#fbbf24] text-[#131a24]", critical: "bg-[#dc2626] text-[#fff]" };
@@ -17,10 +17,6 @@ export function HealthBars({ history, range }: { history: History; range: TimeRa
   const shortName = useShortName(20);
   if (!health) return null;
   const periods = problemPeriods(history, health);
-  const place = ({ from, to }: Period) => ({
-    right: `${100 - percentOf(to, range)}%`,
-    width: `${percentOf(to, range) - percentOf(from, range)}%`,
-  });
   return (
     <div className="grid grid-cols-[auto_1fr] items-center gap-x-2 gap-y-0.5 text-xs">
       {["", ...health.nodes.map(({ id }) => id)].map((node) => {
@@ -34,12 +30,16 @@ export function HealthBars({ history, range }: { history: History; range: TimeRa
               data-bar={node}
               className="relative h-4 overflow-hidden rounded-sm bg-raised *:absolute *:inset-y-0"
             >
-              <div className="bg-[#22c55e]/30" style={place(observedPeriod(history, health))} title="no problems" />
+              <div
+                className="bg-[#22c55e]/30"
+                style={place(observedPeriod(history, health), range)}
+                title="no problems"
+              />
               {own.map((period, i) => (
                 <div
                   key={i}
                   title={describe(period, range)}
-                  style={place(period)}
+                  style={place(period, range)}
                   className={classNames(
                     "@container min-w-0.75 overflow-hidden",
                     COLORS[node && isNodeLost(period.kind) ? "critical" : period.severity],

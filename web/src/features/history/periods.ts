@@ -1,10 +1,6 @@
 // Converts the server's history into periods for the bars that show each node's health over time.
 import type { Health, History, Problem } from "@/api/health";
-
-export interface Period {
-  from: number;
-  to: number;
-}
+import type { Period } from "@/components/time";
 
 export type ProblemPeriod = Period & Pick<Problem, "kind" | "node" | "severity">;
 

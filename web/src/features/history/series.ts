@@ -1,5 +1,6 @@
 // Converts the server's history into the lines of charts.
 import type { History, Sample } from "@/api/health";
+import { percentOf, type Period } from "@/components/time";
 
 export interface Series {
   name: string;
@@ -9,9 +10,7 @@ export interface Series {
 }
 
 // The time axis that all charts share.
-export interface TimeRange {
-  from: number;
-  to: number;
+export interface TimeRange extends Period {
   // The time between two samples.
   step: number;
 }
@@ -44,11 +43,6 @@ export function seriesPerNode(history: History, valueOf: (sample: Sample) => num
     }
     return { name: node, color: `var(--series-${i % NODE_COLORS})`, values };
   });
-}
-
-// Returns the position of a time on the time axis, from 0 to 100.
-export function percentOf(time: number, { from, to }: TimeRange): number {
-  return Math.min(100, Math.max(0, (100 * (time - from)) / (to - from)));
 }
 
 // Returns an SVG path in a box of 100 x 100. The line has gaps where samples are missing. A lone sample becomes a dot.

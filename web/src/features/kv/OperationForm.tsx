@@ -33,6 +33,7 @@ export function OperationForm({ kind }: { kind: Operation["kind"] }) {
     const result = await perform({ kind, key, value, consistency });
     setBusy(false);
     setResults((before) => [result, ...before].slice(0, MAX_RESULTS));
+    if (kind !== "get") dispatch({ type: "write", at: Date.now(), elapsedMs: result.elapsedMs, status: result.status });
     const detail = `${result.status || "no response"}${result.node && ` from ${result.node}`} in ${Math.round(result.elapsedMs)} ms`;
     dispatch({ type: "note", kind: "kv", at: Date.now(), title: `${kind.toUpperCase()} ${key.slice(0, 80)}`, detail });
   };

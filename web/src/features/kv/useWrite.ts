@@ -11,6 +11,7 @@ import {
   type Write,
 } from "@/api/writes";
 import { useDispatch } from "@/state/hooks";
+import { recordWrite } from "@/state/lanes";
 
 export interface Writing {
   busy: boolean;
@@ -54,7 +55,12 @@ export function useWrite(onChange: (change: KeyChange) => void): Writing {
         sent: await withCurrentLease(change),
       };
       const { sent, id } = unresolvedWrite.current;
-      const { data, version } = await write(sent, id, (why) => setProblem(`${why}; retrying…`));
+      const { data, version } = await write(
+        sent,
+        id,
+        (why) => setProblem(`${why}; retrying…`),
+        (attempt) => recordWrite(dispatch, attempt),
+      );
       unresolvedWrite.current = undefined;
       const { op, key } = change;
       const value = op === "put" ? change.value : data?.value;

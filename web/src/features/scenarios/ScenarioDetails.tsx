@@ -2,6 +2,7 @@ import { useState } from "react";
 import type { Fault } from "@/api/chaos";
 import { Button } from "@/components/Button";
 import { FaultConfirmation } from "@/components/FaultConfirmation";
+import { Lanes } from "@/components/lanes/Lanes";
 import { StepList } from "@/features/scenarios/StepList";
 import { VerdictBox } from "@/features/scenarios/VerdictBox";
 import { HealCountdown } from "@/features/scenarios/HealCountdown";
@@ -50,6 +51,7 @@ export function ScenarioDetails({ scenario }: { scenario: Scenario }) {
       </div>
       {disabledReason && running !== id && <p className="text-xs text-candidate">{disabledReason}</p>}
       {unconfirmed && <FaultConfirmation fault={unconfirmed} forMs={forMs} onClose={close} />}
+      <Lanes scenario={id} />
       <StepList steps={shown} />
       {run?.healAt !== undefined && <HealCountdown healAt={run.healAt} />}
       {run?.verdict ? (

@@ -12,21 +12,21 @@ interface ScenarioListProps {
 export function ScenarioList({ selected, onSelect }: ScenarioListProps) {
   const { running, latest } = useSelector((state) => state.runs);
   return (
-    <ul className="flex flex-wrap gap-1.5 @md:flex-col" aria-label="Scenarios">
+    <ul className="flex flex-wrap gap-1.5" aria-label="Scenarios">
       {scenarios.map(({ id, title }) => {
         const outcome = latest[id]?.verdict?.outcome;
         return (
-          <li key={id}>
+          <li key={id} className="grow basis-[30%]">
             <button
               type="button"
               aria-pressed={id === selected}
               onClick={() => onSelect(id)}
               className={classNames(
-                "w-full rounded-md border px-2.5 py-1.5 text-left",
+                "w-full rounded-md border px-2 py-1 text-left whitespace-nowrap",
                 id === selected ? "border-accent bg-accent/10" : "border-line bg-raised hover:border-muted",
               )}
             >
-              <span className="flex items-center justify-between gap-2 font-semibold">
+              <span className="flex items-center justify-between gap-1 font-medium">
                 {title}
                 {running === id ? <Spinner /> : outcome && <OutcomeMark outcome={outcome} />}
               </span>
