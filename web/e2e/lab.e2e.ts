@@ -71,6 +71,13 @@ it("an incident opens with the real event and the player, whose switch names the
   await simulation.getByText(storyOf(name).on.outcome.text).last().waitFor();
 });
 
+it("the player's controls are in the window, even if the picture is too high for it", async () => {
+  const { name } = INCIDENTS.find(({ title }) => title === "The applied index is stored without its state")!;
+  await open(`/lab/${name}`, { viewport: { width: 1440, height: 790 }, reducedMotion: "reduce" });
+  const controls = page.getByRole("group", { name: "Playback" });
+  await expect.poll(() => controls.evaluate((box) => box.getBoundingClientRect().bottom)).toBeLessThanOrEqual(790);
+});
+
 it("the player pauses on the harm, and plays the rest of the run on request", async () => {
   await open("/lab/stale-read");
   const simulation = lab.region("Simulation");

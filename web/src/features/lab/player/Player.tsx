@@ -114,7 +114,12 @@ function RunPlayer({ story, played, caption = ({ text }) => text, asks, ...props
         explained={details.explained}
       />
       <Picture compact={props.compact} scene={scene} room={room} t={t} flights={flights} />
-      <div role="group" aria-label="Playback" className="mx-auto flex w-full max-w-xl">
+      {/* The controls stay in the window if the picture is too high for it. */}
+      <div
+        role="group"
+        aria-label="Playback"
+        className="sticky bottom-0 -my-1 flex justify-center bg-panel py-1 *:max-w-xl"
+      >
         <Controls
           unit="step"
           playing={playing}
