@@ -75,6 +75,28 @@ it("has room for the long indexes of a restored cluster", async ({ onTestFinishe
   expect(dashboard.pageErrors).toEqual([]);
 });
 
+it("keeps the topology's height while the log fills", async ({ onTestFinished }) => {
+  const cluster = await TestCluster.start(["node1"]);
+  onTestFinished(() => cluster.stop());
+  const dashboard = await Dashboard.open(browser, cluster.url(), "", { viewport: { width: 1440, height: 900 } });
+  onTestFinished(() => dashboard.close());
+  const height = () => dashboard.page.getByRole("region", { name: "Topology" }).evaluate((box) => box.clientHeight);
+  const before = await height();
+  for (let i = 1; i <= 10; ++i) await cluster.send("PUT", `/keys/${i}`, { value: "v" });
+  await dashboard.page.getByText("put 10=v").waitFor();
+  expect(await height()).toBe(before);
+});
+
+it("keeps the fields of a row in line, even if a label wraps", async ({ onTestFinished }) => {
+  const cluster = await TestCluster.start(["node1"]);
+  onTestFinished(() => cluster.stop());
+  const dashboard = await Dashboard.open(browser, cluster.url(), "#/settings");
+  onTestFinished(() => dashboard.close());
+  await dashboard.field("Election timeout").fill("0.5");
+  const top = async (label: string) => (await dashboard.field(label).boundingBox())!.y;
+  expect(await top("Election timeout")).toBe(await top("Heartbeat"));
+});
+
 it("keeps long names distinguishable on every tab", async ({ onTestFinished }) => {
   const names = ["eu-west-replica-1-zone-a", "eu-west-replica-2-zone-a", "us-east-replica-1-zone-b"];
   const cluster = await TestCluster.start(names.map((name) => `kv-production-${name}.example`));

@@ -75,7 +75,7 @@ export function FaultForm({ kind, nodes, leader }: FaultFormProps) {
 
   return (
     <form onSubmit={submit} data-fault={kind} className="space-y-2.5">
-      <div className="grid grid-cols-2 gap-2.5">
+      <div className="grid grid-cols-2 items-end gap-2.5">
         <NodeSelect
           label={kind === "partition" ? "Between" : "Node"}
           nodes={nodes}

@@ -24,8 +24,8 @@ export function ReplicationLog() {
     <Panel
       title="Replication log"
       aside={<Progress {...progressOf(log)} />}
-      // If the browser window is not tall enough, this panel shrinks to leave room for the cluster diagram.
-      className="shrink-0 wide:min-h-36 wide:shrink"
+      // In a wide window, this panel takes the rest of its column, however many rows it has.
+      className="shrink-0 wide:h-36 wide:grow"
     >
       {rows.length === 0 ? (
         <p className="px-3 py-3 text-muted">

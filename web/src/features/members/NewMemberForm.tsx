@@ -45,7 +45,7 @@ export function NewMemberForm(props: NewMemberFormProps) {
       className="space-y-2 rounded-md border border-line bg-raised p-2.5"
     >
       <h3 className="text-xs font-semibold text-muted">{title}</h3>
-      <div className="grid grid-cols-3 gap-2">
+      <div className="grid grid-cols-3 items-end gap-2">
         <TextField label="Id" text={texts.id} onChange={set("id")} />
         <TextField label="gRPC" hint="host:port" text={texts.grpc} onChange={set("grpc")} />
         <TextField label="HTTP" hint="host:port" text={texts.http} onChange={set("http")} />

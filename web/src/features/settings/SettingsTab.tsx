@@ -54,7 +54,7 @@ export function SettingsTab({ selected, onSelect }: SettingsTabProps) {
   return (
     <>
       <form onSubmit={submit} noValidate className="space-y-3 p-3">
-        <div className="grid gap-3 @md:grid-cols-3">
+        <div className="grid items-end gap-3 @sm:grid-cols-2">
           <NumberField
             {...ELECTION_TIMEOUT_MS}
             label="Election timeout"

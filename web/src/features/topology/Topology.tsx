@@ -22,7 +22,7 @@ function heightFor(nodes: number): string {
   return nodes <= 5 ? "wide:min-h-56" : "wide:min-h-68";
 }
 
-// With `fill`, the panel takes the free height of its column in a wide window.
+// With `fill`, the panel takes a fixed share of its column in a wide window.
 export function Topology({ fill = false }: { fill?: boolean }) {
   const health = useSelector(currentHealth);
   const chaos = useSelector((state) => state.clusterState.chaos);
@@ -62,7 +62,7 @@ export function Topology({ fill = false }: { fill?: boolean }) {
           <Legend />
         </div>
       }
-      className={classNames("h-72 shrink-0", fill && `wide:h-auto wide:flex-1 wide:shrink ${heightFor(views.length)}`)}
+      className={classNames("h-72 shrink-0", fill && `wide:h-[38%] wide:shrink ${heightFor(views.length)}`)}
     >
       <div ref={box} className="relative min-h-0 flex-1">
         {width > 0 && (
