@@ -16,9 +16,10 @@ const MIN_AXIS_MS = 9_000;
 export function Lanes({ scenario = "" }: { scenario?: string }) {
   const run = useSelector(({ lanes }) => lanes.runs[scenario]);
   const seen = useSelector(({ lanes }) => run?.seen ?? lanes.recent);
+  const grows = useSelector(({ lanes }) => seen.at(-1) === lanes.recent.at(-1));
   if (seen.length === 0) return null;
   const from = seen[0]!.at;
-  const range = { from, to: Math.max(seen.at(-1)!.at, from + (run?.until === undefined ? MIN_AXIS_MS : 1)) };
+  const range = { from, to: Math.max(seen.at(-1)!.at, from + (grows ? MIN_AXIS_MS : 1)) };
   const [roles, faults] = [rolePeriods(seen), faultPeriods(seen)];
   const nodes = [...new Set(roles.map(({ id }) => id))].sort();
   // Each distinct fault gets a lane. Without faults, an empty lane keeps the picture's height.
@@ -33,9 +34,8 @@ export function Lanes({ scenario = "" }: { scenario?: string }) {
             <span className={classNames("inline-block size-2 rounded-xs", color)} /> {word}
           </span>
         ))}
-        <span>t = term</span>
       </figcaption>
-      <div className="relative grid grid-cols-[auto_minmax(0,1fr)] gap-x-2 gap-y-1">
+      <div className="relative isolate grid grid-cols-[auto_minmax(0,1fr)] gap-x-2 gap-y-1.5 tall:gap-y-2">
         {faultLanes.map((text) => {
           const marks = faults.filter((fault) => fault.text === text);
           const color = FAULT_COLORS[marks[0]?.action ?? "drop"];
@@ -60,10 +60,7 @@ export function Lanes({ scenario = "" }: { scenario?: string }) {
           <div
             key={i}
             style={{ ...place(fault, range), gridRowStart: faultLanes.indexOf(fault.text) + 1 }}
-            className={classNames(
-              "pointer-events-none absolute inset-y-5 col-start-2 border-x border-dashed bg-current/10",
-              FAULT_COLORS[fault.action],
-            )}
+            className={classNames("absolute inset-y-5 -z-1 col-start-2 bg-current/15", FAULT_COLORS[fault.action])}
           />
         ))}
       </div>

@@ -26,7 +26,7 @@ export function RoleLane({ node, roles, range }: { node: string; roles: (NodeRol
         role="img"
         aria-label={roles.map(describe).join("; ")}
         data-lane={node}
-        className="relative h-5 overflow-hidden rounded bg-raised tall:h-7"
+        className="relative h-5 overflow-hidden rounded bg-raised tall:h-6.5"
       >
         {roles.map((role, i) => {
           const { word, color, wordFits } = ROLES[role.state];
@@ -36,12 +36,12 @@ export function RoleLane({ node, roles, range }: { node: string; roles: (NodeRol
               title={describe(role)}
               style={place(role, range)}
               className={classNames(
-                "@container absolute inset-y-0 flex items-center justify-center gap-1 overflow-hidden border-panel text-2xs whitespace-nowrap not-first:border-l",
+                "@container absolute inset-y-0 flex items-center overflow-hidden border-panel text-2xs whitespace-nowrap *:ml-1 not-first:border-l",
                 color,
               )}
             >
               <span className={classNames("hidden", wordFits)}>{word}</span>
-              {role.term > 0 && <b className="hidden @min-[1rem]:inline">t{role.term}</b>}
+              {role.term > 0 && <b className="hidden @min-[1.125rem]:inline">t{role.term}</b>}
             </div>
           );
         })}

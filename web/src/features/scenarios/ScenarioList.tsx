@@ -12,11 +12,11 @@ interface ScenarioListProps {
 export function ScenarioList({ selected, onSelect }: ScenarioListProps) {
   const { running, latest } = useSelector((state) => state.runs);
   return (
-    <ul className="flex flex-wrap gap-1.5" aria-label="Scenarios">
+    <ul className="grid grid-cols-[1fr_1fr] @md:grid-cols-[1fr_1fr_1fr] gap-1.5" aria-label="Scenarios">
       {scenarios.map(({ id, title }) => {
         const outcome = latest[id]?.verdict?.outcome;
         return (
-          <li key={id} className="grow basis-[30%]">
+          <li key={id}>
             <button
               type="button"
               aria-pressed={id === selected}
