@@ -63,6 +63,18 @@ it("isolates the leader, and shows the new one", async () => {
   await dashboard.waitForTimelineEvent("fault_injected", before);
 });
 
+it("leads from the error of a node that is cut off to a dashboard that can write", async () => {
+  const cutOff = await Dashboard.open(browser, cluster.url("node1"), "#/kv/put");
+  await cluster.post("/api/cluster/chaos/isolate", { node: "node1" });
+  await cutOff.page.locator('[data-node="node1"]', { hasText: "Pre-candidate" }).waitFor();
+  await cutOff.press("PUT");
+  await cutOff.page.getByRole("link", { name: "Use the dashboard of" }).click();
+  await cutOff.page.waitForURL(({ origin }) => origin !== cluster.url("node1"));
+  await cutOff.press("PUT");
+  await cutOff.page.getByText("committed and applied", { exact: true }).waitFor();
+  await cutOff.close();
+});
+
 it("partitions a pair", async () => {
   await dashboard.go("#/chaos/partition");
   await dashboard.field("Between").selectOption("node1");
