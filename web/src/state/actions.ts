@@ -1,7 +1,6 @@
 import type { History } from "@/api/health";
 import type { Frame } from "@/api/types";
 import type { StreamStatus } from "@/api/eventStream";
-import type { SeenWrite } from "@/state/lanes";
 import type { Preferences } from "@/state/preferences";
 import type { RunAction } from "@/state/run";
 
@@ -17,5 +16,6 @@ export type Action =
   | { type: "history"; history: History }
   | { type: "history_failed"; error: string }
   | { type: "preferences"; change: Partial<Preferences> }
-  | SeenWrite
+  // A write of this page has ended. The HTTP status is 0 if there was no response.
+  | { type: "write"; at: number; elapsedMs: number; status: number }
   | RunAction;

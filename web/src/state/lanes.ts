@@ -15,13 +15,7 @@ export interface SeenCluster {
   faults: Pick<ActiveFault, "action" | "text">[];
 }
 
-// A write that ended at the time `at`. The HTTP status is 0 if there was no response.
-export interface SeenWrite {
-  type: "write";
-  at: number;
-  elapsedMs: number;
-  status: number;
-}
+export type SeenWrite = Extract<Action, { type: "write" }>;
 
 export type Seen = SeenCluster | SeenWrite;
 
