@@ -20,7 +20,7 @@ export function LossSlider({ percent, onChange }: LossSliderProps) {
         value={percent}
         aria-valuetext={`${percent} percent`}
         onChange={(event) => onChange(Number(event.target.value))}
-        className="mt-2.5 w-full accent-candidate"
+        className="mt-1 block h-8 w-full accent-candidate"
       />
     </div>
   );
