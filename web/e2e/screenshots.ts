@@ -1,4 +1,5 @@
 // Takes the screenshots in docs/ of the dashboard, with real clusters.
+import { execFileSync } from "node:child_process";
 import type { Browser, BrowserContextOptions } from "playwright-core";
 import { afterAll, afterEach, beforeAll, beforeEach, it } from "vitest";
 import type { History } from "../src/api/health";
@@ -37,11 +38,12 @@ async function write(count: number, to = cluster): Promise<void> {
   }
 }
 
-// Takes a screenshot at a moment when messages are in flight.
+// Takes a screenshot at a moment when messages are in flight. A palette keeps the file small.
 async function shoot(name: string): Promise<void> {
   await dashboard.page.locator("[data-pulse]").first().waitFor({ state: "attached" });
   await dashboard.page.waitForTimeout(350);
-  await dashboard.page.screenshot({ path: `${DOCS}${name}.png` });
+  const input = await dashboard.page.screenshot();
+  execFileSync("convert", ["png:-", "+dither", "-colors", "256", "-strip", `${DOCS}${name}.png`], { input });
 }
 
 it(
@@ -77,7 +79,7 @@ it(
 );
 
 it("the picture and the verdict of a scenario", async () => {
-  await open("#/scenarios/leader-crash", { viewport: { width: 1280, height: 800 } });
+  await open("#/scenarios/leader-crash", { viewport: { width: 1280, height: 692 }, reducedMotion: "reduce" });
   // The picture includes the seconds before and after the run.
   await dashboard.page.waitForTimeout(3_000);
   await dashboard.press("Run");
