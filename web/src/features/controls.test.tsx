@@ -1,11 +1,11 @@
 // Tests the tabs with controls.
-import { fireEvent, screen, waitFor, within } from "@testing-library/react";
+import { act, fireEvent, screen, waitFor, within } from "@testing-library/react";
 import { beforeEach, describe, expect, it, vi } from "vitest";
 import { ChaosTab } from "@/features/chaos/ChaosTab";
 import { KvTab } from "@/features/kv/KvTab";
 import { ScenariosTab } from "@/features/scenarios/ScenariosTab";
 import { SettingsTab } from "@/features/settings/SettingsTab";
-import { cluster, health, isolated, renderWith, storeWith } from "@/test/fixtures";
+import { cluster, health, isolated, members, renderWith, storeWith } from "@/test/fixtures";
 import type { Run } from "@/state/run";
 
 const fetch = vi.fn<typeof globalThis.fetch>();
@@ -136,6 +136,19 @@ describe("ChaosTab", () => {
     await waitFor(() => expect(bodies("/api/cluster/chaos/loss")).toHaveLength(1));
   });
 
+  it.each([
+    ["isolate", { node: "node2" }],
+    ["partition", { a: "node2", b: "node3" }],
+    ["delay", { node: "node2" }],
+    ["loss", { node: "node2" }],
+  ])("spares the page's own node with the defaults of %s", async (kind, targets) => {
+    const { store } = show(kind);
+    act(() => store.dispatch({ type: "servedBy", node: "node1" }));
+    fireEvent.submit(document.querySelector("form")!);
+    await screen.findByRole("alert");
+    expect(bodies(`/api/cluster/chaos/${kind}`)).toMatchObject([targets]);
+  });
+
   it("does not send a delay that is out of range", () => {
     show("delay");
     fireEvent.change(screen.getByRole("spinbutton", { name: "Delay" }), { target: { value: "6000" } });
@@ -179,6 +192,21 @@ describe("KvTab", () => {
     expect(await screen.findByText("Forwarded by node1 to the leader node2")).toBeInTheDocument();
     expect(bodies("/keys/hello")).toEqual([{ value: "world" }]);
     expect(store.get().timeline.events[0]).toMatchObject({ kind: "kv", title: "PUT hello" });
+  });
+
+  it.each([
+    ["node2", true],
+    ["node3", false],
+  ])("blames an error on the page's node2 only if it is cut off (%s is isolated)", async (target, blamed) => {
+    answers["PUT /keys/hello"] = { status: 503, body: { error: "no leader" } };
+    const nodes = members([{ id: "node1" }, { id: "node2" }, { id: "node3" }]);
+    const store = storeWith({ cluster: cluster(), health: health(), chaos: isolated(target), members: nodes });
+    store.dispatch({ type: "servedBy", node: "node2" });
+    renderWith(<KvTab selected="put" onSelect={vi.fn()} active />, store);
+    press("PUT");
+    const result = (await screen.findByText("no leader")).closest("li")!;
+    expect(result.textContent!.includes("node2, which serves this page, is cut off")).toBe(blamed);
+    expect(within(result).queryByRole("link")?.getAttribute("href")).toBe(blamed ? "//node1:8000/" : undefined);
   });
 
   it("sends a stale read if it is selected", async () => {
@@ -232,6 +260,18 @@ describe("SettingsTab", () => {
     press("Apply to all nodes");
     expect(await screen.findByText("Applied to all 2 nodes")).toBeInTheDocument();
     expect(bodies("/api/cluster/config")).toEqual([{ election_timeout_ms: 300, heartbeat_ms: 40 }]);
+  });
+
+  it.each([
+    ["a reset", () => press("Reset")],
+    ["an edit", () => type("Heartbeat", "41")],
+  ])("no longer calls the timings applied after %s", async (_, change) => {
+    answers["POST /api/cluster/config"] = { body: { nodes: [row("node1"), row("node2")] } };
+    show();
+    press("Apply to all nodes");
+    await screen.findByText("Applied to all 2 nodes");
+    change();
+    expect(screen.queryByText(/^Applied/)).toBeNull();
   });
 
   it("rejects a heartbeat that is not below the timeout, and warns about one above half of it", async () => {

@@ -16,4 +16,6 @@ export type Action =
   | { type: "history"; history: History }
   | { type: "history_failed"; error: string }
   | { type: "preferences"; change: Partial<Preferences> }
+  // A write of this page has ended. The HTTP status is 0 if there was no response.
+  | { type: "write"; at: number; elapsedMs: number; status: number }
   | RunAction;
