@@ -160,7 +160,8 @@ absl::StatusOr<Members> ReplaceMember(const Members& current, const NodeId& old,
         absl::NotFoundError(absl::StrCat(NoMember(current, old).message(), "; you can add ", node, " instead")),
         {.kind = Cure::Kind::kAdd, .nodes = {{node, member}}});
   }
-  if (is_other_member) return MemberAlreadyError(current, node, member);
+  if (is_other_member)
+    return absl::AlreadyExistsError(absl::StrCat(node, " is a member already, so it cannot replace ", old));
   if (absl::Status status = CheckAddressesUnused(current, node, member, old); !status.ok()) return status;
   if (current.nodes.size() >= kMaxMembers && node != old) {
     return absl::InvalidArgumentError(absl::StrCat("the cluster has ", kMaxMembers, " members, which is the maximum"));

@@ -398,12 +398,6 @@ absl::StatusOr<Options> ParseOptions(const std::vector<std::string>& arguments, 
   return options;
 }
 
-Address OwnGrpcAddress(const Options& options) {
-  Address own = options.own_grpc.value_or(options.grpc);
-  if (IsWildcardHost(own.host)) own.host = options.http_peers.at(options.id).host;
-  return own;
-}
-
 std::vector<std::string> DefaultAllowedHosts(const Options& options) {
   std::vector<std::string> names = {"localhost"};
   if (!options.http.host.empty()) names.push_back(options.http.host);

@@ -86,7 +86,11 @@ absl::StatusOr<Options> ParseOptions(const std::vector<std::string>& arguments, 
 
 // The address at which other nodes reach this one: its entry in -peers, or else -grpc-addr. If that has no host, as in
 // ":7001", the host of this node's HTTP address is used. Requires: `options.action` is kServe.
-Address OwnGrpcAddress(const Options& options);
+inline Address OwnGrpcAddress(const Options& options) {
+  Address own = options.own_grpc.value_or(options.grpc);
+  if (IsWildcardHost(own.host)) own.host = options.http_peers.at(options.id).host;
+  return own;
+}
 
 constexpr uint64_t Mebibytes(int n) { return static_cast<uint64_t>(n) << 20; }
 
