@@ -14,8 +14,9 @@ namespace raftly {
 namespace {
 
 offline::StoppedNode StoppedNodeOf(FileSystem& files, const NodeOptions& options) {
-  return {files,         options.directory,     options.application, options.id, MembersOf(options),
-          kLibraryNames, AddressFormOf(options)};
+  offline::StoppedNode node{files, options.directory, options.application, options.id, {}, kLibraryNames};
+  for (const auto& [id, address] : options.members) node.members[id].peer_address = address;
+  return node;
 }
 
 absl::Status WithState(const std::shared_ptr<FileSystem>& files, const NodeOptions& options, StateMachine& machine,

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "base/net/address.h"
+#include "server/http/address.h"
 
 namespace raftly::load {
 

@@ -25,8 +25,7 @@ class Authority {
   };
 
   // Creates a root authority, or an intermediate one if `parent` is given. `valid_until` is in seconds from now.
-  explicit Authority(const std::string& name, long valid_until = 7200, const Authority* parent = nullptr,
-                     const std::string& usage = {});
+  explicit Authority(const std::string& name, long valid_until = 7200, const Authority* parent = nullptr);
   ~Authority();
 
   const std::string& certificate() const { return certificate_; }

@@ -2,7 +2,7 @@
 
 #include <chrono>
 
-#include "base/net/address.h"
+#include "server/http/address.h"
 
 namespace raftly {
 namespace {

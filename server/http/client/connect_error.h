@@ -4,7 +4,7 @@
 #include <chrono>
 #include <string>
 
-#include "base/net/address.h"
+#include "server/http/address.h"
 
 namespace raftly {
 

@@ -22,11 +22,10 @@ TEST(RemedyCommand, KeepsEmptyValuesAndValuesNamedLikeFlags) {
   Options options;
   options.id = "join";
   options.data_dir = kDirectory;
-  options.grpc.port = 7001;
   options.http_peers[options.id] = options.http;
   options.flags = {{"id", "join"}, {"peers", ""}, {"http-peers", "join=:8001"}, {"allowed-hosts", ""}};
   EXPECT_THAT(RemedyFor(absl::DataLossError("damaged"), options),
-              HasSubstr("  raftly-server -id=join -allowed-hosts='' -initial-cluster-state=existing -join"));
+              HasSubstr("  raftly-server -id=join -allowed-hosts='' -restore BACKUP"));
 }
 
 TEST(RemedyCommand, OmitsClusterFlagsOfFileAndEnvironment) {
@@ -36,7 +35,7 @@ TEST(RemedyCommand, OmitsClusterFlagsOfFileAndEnvironment) {
   ASSERT_TRUE(options.ok()) << options.status();
   EXPECT_THAT(RemedyFor(absl::DataLossError("damaged"), *options),
               HasSubstr("  env -u RAFTLY_CONFIG -u RAFTLY_HTTP_PEERS raftly-server -id=a -grpc-addr=:1 -http-addr=:2 "
-                        "-initial-cluster-state=existing -join"));
+                        "-restore BACKUP"));
 }
 
 class DataDirToolsTest : public ::testing::Test {
