@@ -3,12 +3,14 @@
 #include <utility>
 
 #include "raft/machine/file_storage.h"
+#include "raft/storage/data_directory.h"
 
 namespace raftly {
 
 absl::Status ClaimDirectory(FileSystem& files, const NodeOptions& options) {
   absl::Status status = offline::CheckApplication(files, options.directory, options.application);
   if (status.ok()) status = offline::CheckNotInterrupted(files, options.directory, kLibraryNames);
+  if (status.ok()) status = files.CheckOwner(options.directory, IsNodeFile);
   return status.ok() ? files.CreateDirectory(options.directory) : status;
 }
 

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "base/parse_number.h"
 #include "library/randomness.h"
 #include "raft/env/posix_files.h"
 #include "raft/storage/member_addresses.h"
@@ -23,21 +22,12 @@ absl::Status CheckMembers(const NodeOptions& options) {
     return WrongOption("members", absl::StrCat("it must contain this node, \"", options.id, "\""));
   if (options.join && options.members.size() < 2)
     return WrongOption("members", "a node that joins needs the address of a running member");
-  if (options.members.size() > kMaxMembers)
-    return WrongOption("members", absl::StrCat("a cluster has at most ", kMaxMembers, " members"));
-  std::set<std::string> addresses;
-  std::map<NodeId, Member> members;
   for (const auto& [id, address] : options.members) {
-    absl::Status status = CheckNodeId(id);
-    if (status.ok() && options.transport == nullptr) status = CheckPeerAddress(address);
-    if (!status.ok()) return WrongOption("members", absl::StrCat("\"", id, "\": ", status.message()));
-    if (!addresses.insert(CanonicalAddress(address)).second)
-      return WrongOption("members", "two members have the address " + address);
-    members[id].peer_address = address;
+    if (const absl::Status status = CheckNodeId(id); !status.ok())
+      return WrongOption("members", absl::StrCat("\"", id, "\": ", status.message()));
   }
-  const absl::Status usable = CheckMemberAddresses(members);
-  if (usable.ok()) return absl::OkStatus();
-  return WrongOption("members", absl::StrCat(usable.message(), "; use listen_address to choose where a node listens"));
+  const absl::Status usable = CheckFirstMembers(MembersOf(options), AddressFormOf(options));
+  return usable.ok() ? usable : WrongOption("members", std::string(usable.message()));
 }
 
 std::map<NodeId, std::string> PeersOf(const NodeOptions& options) {
@@ -48,11 +38,17 @@ std::map<NodeId, std::string> PeersOf(const NodeOptions& options) {
 
 }  // namespace
 
-absl::Status CheckPeerAddress(const std::string& address) {
-  const size_t colon = address.rfind(':');
-  if (colon != address.npos && ParseNumber<uint16_t>(address.substr(colon + 1)).value_or(0) > 0)
-    return absl::OkStatus();
-  return absl::InvalidArgumentError(absl::StrCat("the address \"", address, "\" must have the form host:port"));
+std::map<NodeId, Member> MembersOf(const NodeOptions& options) {
+  std::map<NodeId, Member> members;
+  for (const auto& [id, address] : options.members) members[id].peer_address = address;
+  return members;
+}
+
+void LogListening(const Logger& log, const char* callers, const Address& wanted, const std::vector<Address>& bound) {
+  for (const Address& address : bound) log.Info("listening", {{"for", callers}, {"address", ToString(address)}});
+  if (IsLoopback(wanted.host) || !std::all_of(bound.begin(), bound.end(), StaysOnThisMachine)) return;
+  log.Warn("the name leads to loopback, so other machines cannot connect: listen on :PORT, or correct /etc/hosts",
+           {{"for", callers}, {"name", wanted.host}, {"address", ToString(bound.front())}});
 }
 
 absl::Status CheckOptions(const NodeOptions& options) {
@@ -61,7 +57,7 @@ absl::Status CheckOptions(const NodeOptions& options) {
   if (!CheckNodeId(options.application).ok())
     return WrongOption("application", "it must be a short name without spaces, such as \"counter\"");
   if (absl::Status status = CheckMembers(options); !status.ok()) return status;
-  if (const absl::Status listen = CheckPeerAddress(options.listen_address);
+  if (const absl::Status listen = ParseAddress(options.listen_address).status();
       !options.listen_address.empty() && !listen.ok())
     return WrongOption("listen_address", std::string(listen.message()));
   const TlsOptions& tls = options.tls;
@@ -84,10 +80,11 @@ NodeConfig MakeNodeConfig(const NodeOptions& options) {
   config.core.joins = options.join;
   if (!options.join) {
     for (const auto& [id, address] : PeersOf(options)) config.core.peers.push_back(id);
-    for (const auto& [id, address] : options.members) config.first_members[id].peer_address = address;
+    config.first_members = MembersOf(options);
   }
   config.core.timings = {.election_timeout = options.election_timeout, .heartbeat = options.heartbeat};
   config.members_may_change = true;
+  config.address_form = AddressFormOf(options);
   config.needs_introduction = true;
   config.accepts_joins = options.accept_joins;
   config.forward = true;
@@ -117,6 +114,12 @@ NodeHost::NodeHost(const NodeOptions& options, const Logger& log, std::shared_pt
       .listen_address = options.listen_address.empty() ? options.members.at(options.id) : options.listen_address,
       .peers = PeersOf(options),
       .credentials = std::move(credentials)};
+  // A connection with TLS takes four round trips. An election timeout is meant to last ten.
+  config.connect_timeout = std::clamp(std::chrono::ceil<std::chrono::milliseconds>(options.election_timeout),
+                                      config.connect_timeout, config.acceptor.timeout);
+  config.acceptor.on_listening = [&log](const Address& wanted, const std::vector<Address>& bound) {
+    LogListening(log, "peers", wanted, bound);
+  };
   config.acceptor.on_error_changed = [&log](const std::string& error) {
     if (error.empty()) return log.Info("peers can connect to this node again");
     log.Error("peers cannot connect to this node", {{"reason", error}});

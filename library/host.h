@@ -18,8 +18,15 @@ namespace raftly {
 
 // Returns InvalidArgument with a message that names the wrong option.
 absl::Status CheckOptions(const NodeOptions& options);
-// Returns InvalidArgument unless the address has the form "host:port".
-absl::Status CheckPeerAddress(const std::string& address);
+// Returns NodeOptions::members in the form in which a cluster stores them.
+std::map<NodeId, Member> MembersOf(const NodeOptions& options);
+
+inline AddressForm AddressFormOf(const NodeOptions& options) {
+  return options.transport == nullptr ? AddressForm::kHostAndPort : AddressForm::kOpaque;
+}
+
+// Logs the addresses on which a node listens for `callers`, and warns if the name in `wanted` has led only to loopback.
+void LogListening(const Logger& log, const char* callers, const Address& wanted, const std::vector<Address>& bound);
 // Switches on everything that a cluster needs in production.
 NodeConfig MakeNodeConfig(const NodeOptions& options);
 

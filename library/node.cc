@@ -203,7 +203,7 @@ class RunningNode final : public Node, private NodeObserver {
   static RaftNode::MembersChange Removal(const NodeId& id);
   void BeginChange(RaftNode::MembersChange change, Duration timeout, Callback<absl::Status> done);
   void TryChange(const Handle<absl::Status>& request, const std::shared_ptr<RaftNode::MembersChange>& change,
-                 Time asked_at);
+                 ChangeArrival arrival);
   void BeginTransfer(const NodeId& to, Duration timeout, Callback<Text> done);
   void BeginBackup(const std::string& path, Duration timeout, Callback<absl::Status> done);
   bool ClaimBackupPath(const std::string& path);
@@ -229,7 +229,7 @@ class RunningNode final : public Node, private NodeObserver {
   ThreadLoop losses_{"raftly-lost"};  // requests the stop of on_leading, which must not wait for a slow callback
   ThreadLoop backups_{"raftly-backup"};
   const Logger log_;
-  NodeLogger node_logger_{log_};
+  NodeLogger node_logger_{log_, {.self = options_.id, .given = MembersOf(options_)}};
   EventCounters counters_;
   LeadershipWatch leadership_;
   Observers observers_{{this, &node_logger_, &leadership_}};
@@ -455,7 +455,7 @@ Node::Callback<absl::Status> RunningNode::DeliverRead(Callback<absl::Status> don
 
 RaftNode::MembersChange RunningNode::Addition(const NodeId& id, const std::string& address, As as) const {
   absl::Status valid = CheckNodeId(id);
-  if (valid.ok() && options_.transport == nullptr) valid = CheckPeerAddress(address);
+  if (valid.ok()) valid = CheckAddress(address, AddressFormOf(options_));
   return [this, valid, id, address, as, asked_at = SteadyNow()](const Members& now) -> absl::StatusOr<Members> {
     if (!valid.ok()) return valid;
     const auto joining = now.joining.find(id);
@@ -483,7 +483,9 @@ absl::StatusOr<Members> RunningNode::KeepOrReplace(const Members& now, const Nod
     if (!answers.ok()) return answers.status();
     if (*answers) return now;
   }
-  return ReplaceMember(now, id, id, {.peer_address = address});
+  // The leader has its directory, so only its address changes.
+  const std::string incarnation = id == options_.id ? raft_->status().incarnation : "";
+  return ReplaceMember(now, id, id, {.peer_address = address, .incarnation = incarnation});
 }
 
 RaftNode::MembersChange RunningNode::Promotion(const NodeId& id) {
@@ -496,21 +498,20 @@ RaftNode::MembersChange RunningNode::Removal(const NodeId& id) {
 
 void RunningNode::BeginChange(RaftNode::MembersChange change, Duration timeout, Callback<absl::Status> done) {
   TryChange(requests_.Begin(timeout, std::move(done)), std::make_shared<RaftNode::MembersChange>(std::move(change)),
-            SteadyNow());
+            {SteadyNow(), raft_->status().commit_index});
 }
 
 void RunningNode::TryChange(const Handle<absl::Status>& request, const std::shared_ptr<RaftNode::MembersChange>& change,
-                            Time asked_at) {
-  const auto checked = [this, change, asked_at](const Members& now) {
-    return CheckChange(now, (*change)(now), raft_->status(), asked_at);
+                            ChangeArrival arrival) {
+  const auto checked = [this, change, arrival](const Members& now) {
+    return CheckChange(now, (*change)(now), raft_->status(), arrival, AddressFormOf(options_));
   };
-  const auto on_result = [this, request, change, asked_at](const absl::StatusOr<Applied>& applied) {
-    const absl::Status& why = applied.status();
+  const auto on_result = [this, request, change, arrival](const absl::StatusOr<Applied>& applied) {
+    absl::Status why = WithLibraryCall(applied.status());
+    const bool may_retry = absl::IsAborted(why) || AwaitsVoters(why);
     // To the application, OutOfRange would mean that the request may have taken effect.
-    if (absl::IsOutOfRange(why)) return requests_.Finish(request, absl::FailedPreconditionError(why.message()));
-    if (!absl::IsAborted(why)) return requests_.Finish(request, why);
-    RetryOrFail(request, why, /*may_retry=*/true,
-                [this, request, change, asked_at] { TryChange(request, change, asked_at); });
+    if (absl::IsOutOfRange(why)) why = absl::FailedPreconditionError(why.message());
+    RetryOrFail(request, why, may_retry, [this, request, change, arrival] { TryChange(request, change, arrival); });
   };
   raft_->ChangeMembers(checked, request->deadline(), on_result);
 }
@@ -556,7 +557,7 @@ absl::StatusOr<std::unique_ptr<Node>> Node::Start(NodeOptions options, StateMach
   absl::StatusOr<std::shared_ptr<PeerCredentials>> credentials = ReadCredentials(options.tls, options.id);
   if (!credentials.ok()) return credentials.status();
   auto node = std::make_unique<RunningNode>(std::move(options), machine, *std::move(credentials));
-  if (absl::Status status = node->Open(); !status.ok()) return status;
+  if (absl::Status status = node->Open(); !status.ok()) return WithLibraryCall(status);
   MarkUsed(machine);
   return node;
 }

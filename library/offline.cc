@@ -14,9 +14,8 @@ namespace raftly {
 namespace {
 
 offline::StoppedNode StoppedNodeOf(FileSystem& files, const NodeOptions& options) {
-  offline::StoppedNode node{files, options.directory, options.application, options.id, {}, kLibraryNames};
-  for (const auto& [id, address] : options.members) node.members[id].peer_address = address;
-  return node;
+  return {files,         options.directory,     options.application, options.id, MembersOf(options),
+          kLibraryNames, AddressFormOf(options)};
 }
 
 absl::Status WithState(const std::shared_ptr<FileSystem>& files, const NodeOptions& options, StateMachine& machine,

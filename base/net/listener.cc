@@ -15,6 +15,7 @@
 #include "absl/strings/str_cat.h"
 #include "base/net/port_owner.h"
 #include "base/os/os.h"
+#include "base/parse_number.h"
 
 namespace raftly {
 namespace {
@@ -22,8 +23,7 @@ namespace {
 constexpr int kBacklog = 1024;
 
 absl::Status Failure(const std::string& host, int port, absl::StatusCode code, const std::string& why) {
-  const std::string shown = host.find(':') == std::string::npos ? host : absl::StrCat("[", host, "]");
-  return absl::Status(code, absl::StrCat("cannot listen on ", shown, ":", port, ": ", why));
+  return absl::Status(code, absl::StrCat("cannot listen on ", ToString(Address{host, port}), ": ", why));
 }
 
 // Explains why binding or listening failed. If `address` is in use, the explanation names the process that uses it.
@@ -85,7 +85,7 @@ absl::Status Listen(int fd, const std::string& host) {
   sockaddr_storage address{};
   socklen_t size = sizeof address;
   getsockname(fd, reinterpret_cast<sockaddr*>(&address), &size);
-  return ExplainError(host, LocalPort(fd), error, reinterpret_cast<const sockaddr&>(address));
+  return ExplainError(host, LocalAddress(fd).port, error, reinterpret_cast<const sockaddr&>(address));
 }
 
 void StopListening(int fd) {
@@ -94,12 +94,14 @@ void StopListening(int fd) {
   close(fd);
 }
 
-int LocalPort(int fd) {
-  sockaddr_storage address{};
-  socklen_t size = sizeof address;
-  if (getsockname(fd, reinterpret_cast<sockaddr*>(&address), &size) != 0) return 0;
-  if (address.ss_family == AF_INET6) return ntohs(reinterpret_cast<const sockaddr_in6&>(address).sin6_port);
-  return ntohs(reinterpret_cast<const sockaddr_in&>(address).sin_port);
+Address LocalAddress(int fd) {
+  sockaddr_storage storage{};
+  auto* const address = reinterpret_cast<sockaddr*>(&storage);
+  socklen_t size = sizeof storage;
+  char host[NI_MAXHOST] = {}, port[NI_MAXSERV] = {};
+  if (getsockname(fd, address, &size) == 0)
+    getnameinfo(address, size, host, sizeof host, port, sizeof port, NI_NUMERICHOST | NI_NUMERICSERV);
+  return {host, ParseNumber<int>(port).value_or(0)};
 }
 
 }  // namespace raftly

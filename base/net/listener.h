@@ -5,6 +5,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "base/net/address.h"
 
 namespace raftly {
 
@@ -21,7 +22,7 @@ absl::Status Listen(int fd, const std::string& host);
 // Closes a socket from BindTo(), and frees its port.
 void StopListening(int fd);
 
-// Returns the port that the socket is bound to, or 0 on an error.
-int LocalPort(int fd);
+// Returns the IP address and the port that the socket is bound to. The port is 0 on an error.
+Address LocalAddress(int fd);
 
 }  // namespace raftly

@@ -172,15 +172,21 @@ absl::Status UseCaCertificates(SSL_CTX* context, const TlsMaterial& material, co
   return absl::OkStatus();
 }
 
-// Returns X509_V_OK, or the error that a handshake would find in `chain`. Without `authorities`, the certificate itself
-// counts as trusted, and its dates are still checked.
-int VerifyChain(const std::vector<Certificate>& chain, const std::string& authorities, bool with_those_of_machine) {
+// Lets a verification continue if its only complaint is that the chain ends at no trusted authority.
+int AcceptUnknownAuthority(int verified, X509_STORE_CTX* context) {
+  const int error = X509_STORE_CTX_get_error(context);
+  return verified == 1 || error == X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY ||
+         error == X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE || error == X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT ||
+         error == X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN;
+}
+
+// Returns X509_V_OK, or the error that a handshake would find in `chain`. `role` is OpenSSL's name for the side that
+// sends the chain. Without `authorities`, we do not know whom the other side trusts, and check everything else.
+int VerifyChain(const std::vector<Certificate>& chain, const char* role, const std::string& authorities,
+                bool with_those_of_machine) {
   const std::unique_ptr<X509_STORE, Deleter<X509_STORE_free>> store(X509_STORE_new());
   for (const Certificate& one : ParseCertificates(authorities)) X509_STORE_add_cert(store.get(), one.get());
-  if (authorities.empty()) {
-    X509_STORE_add_cert(store.get(), chain.front().get());
-    X509_STORE_set_flags(store.get(), X509_V_FLAG_PARTIAL_CHAIN);
-  }
+  if (authorities.empty()) X509_STORE_set_verify_cb(store.get(), AcceptUnknownAuthority);
   if (with_those_of_machine) X509_STORE_set_default_paths(store.get());
   const auto free_list = [](STACK_OF(X509) * list) { sk_X509_free(list); };
   const std::unique_ptr<STACK_OF(X509), decltype(free_list)> sent(sk_X509_new_null(), free_list);
@@ -188,12 +194,19 @@ int VerifyChain(const std::vector<Certificate>& chain, const std::string& author
   const std::unique_ptr<X509_STORE_CTX, Deleter<X509_STORE_CTX_free>> context(X509_STORE_CTX_new());
   if (X509_STORE_CTX_init(context.get(), store.get(), chain.front().get(), sent.get()) != 1)
     return X509_V_ERR_UNSPECIFIED;
+  X509_STORE_CTX_set_default(context.get(), role);
+  // A handshake also refuses keys and signatures that are too weak for the machine's security level.
+  const SslContext defaults(SSL_CTX_new(TLS_method()), SSL_CTX_free);
+  X509_VERIFY_PARAM_set_auth_level(X509_STORE_CTX_get0_param(context.get()),
+                                   SSL_CTX_get_security_level(defaults.get()));
   const bool verified = X509_verify_cert(context.get()) == 1;
   ERR_clear_error();
   return verified ? X509_V_OK : X509_STORE_CTX_get_error(context.get());
 }
 
-absl::Status VerificationError(const TlsFile& file, int error) {
+absl::Status VerificationError(const TlsFile& file, int error, const char* usages) {
+  if (error == X509_V_ERR_INVALID_PURPOSE)
+    return FlagError(file, absl::StrCat("the certificate and all its authorities must permit ", usages));
   const char* reason = X509_verify_cert_error_string(error);
   if (error != X509_V_ERR_CERT_HAS_EXPIRED && error != X509_V_ERR_CERT_NOT_YET_VALID) {
     return FlagError(file, absl::StrCat("this node does not trust its own certificate (", reason,
@@ -279,12 +292,10 @@ absl::StatusOr<TlsMaterial> ReadTlsFilesOfNode(const TlsFiles& files, const std:
     return FlagError(files.certificate,
                      absl::StrCat("the certificate must name this node with the URI ", kNodeUri, node));
   }
-  for (const int purpose : {X509_PURPOSE_SSL_SERVER, X509_PURPOSE_SSL_CLIENT}) {
-    if (X509_check_purpose(chain.front().get(), purpose, /*ca=*/0) != 1)
-      return FlagError(files.certificate, "the certificate must permit both serverAuth and clientAuth");
+  for (const char* role : {"ssl_server", "ssl_client"}) {
+    const int error = VerifyChain(chain, role, material->ca_certificates, /*with_those_of_machine=*/false);
+    if (error != X509_V_OK) return VerificationError(files.certificate, error, "both serverAuth and clientAuth");
   }
-  const int error = VerifyChain(chain, material->ca_certificates, /*with_those_of_machine=*/false);
-  if (error != X509_V_OK) return VerificationError(files.certificate, error);
   return material;
 }
 
@@ -297,12 +308,11 @@ absl::StatusOr<TlsMaterial> ReadHttpsFilesOfNode(const TlsFiles& files, const st
     return FlagError(files.certificate, absl::StrCat("the certificate must be valid for ", host,
                                                      ", this node's host in -http-peers; correct one of them"));
   }
-  if (X509_check_purpose(chain.front().get(), X509_PURPOSE_SSL_SERVER, /*ca=*/0) != 1)
-    return FlagError(files.certificate, "the certificate must permit serverAuth");
+
   // Loading the machine's authorities is slow, so try without them first.
-  int error = VerifyChain(chain, authorities, /*with_those_of_machine=*/false);
-  if (error != X509_V_OK) error = VerifyChain(chain, authorities, /*with_those_of_machine=*/true);
-  if (error != X509_V_OK) return VerificationError(files.certificate, error);
+  int error = VerifyChain(chain, "ssl_server", authorities, /*with_those_of_machine=*/false);
+  if (error != X509_V_OK) error = VerifyChain(chain, "ssl_server", authorities, /*with_those_of_machine=*/true);
+  if (error != X509_V_OK) return VerificationError(files.certificate, error, "serverAuth");
   return material;
 }
 

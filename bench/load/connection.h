@@ -11,9 +11,9 @@
 #include <string>
 #include <vector>
 
+#include "base/net/address.h"
 #include "base/net/tls_files.h"
 #include "bench/load/response_parser.h"
-#include "server/http/address.h"
 
 struct ssl_st;
 

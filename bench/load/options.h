@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "server/http/address.h"
+#include "base/net/address.h"
 
 namespace raftly::load {
 

@@ -126,7 +126,9 @@ class Node {
   // Adds a node that was started with NodeOptions::join. Only the leader can do this. The node becomes a voter once it
   // has caught up, which may be after the call (§6, thesis §4.2.1). Changes nothing if `id` is a voter that
   // responds at this address. Any other member `id` is replaced, for example after it has lost its directory. Fails
-  // with AlreadyExists during another change, and with FailedPrecondition if no majority of the future voters responds.
+  // with AlreadyExists during another change, and with FailedPrecondition unless a majority of the future voters
+  // responds
+  // and has the committed entries.
   virtual absl::Status AddMember(NodeId id, std::string address, Duration timeout = kDefaultTimeout) = 0;
   virtual void AddMember(NodeId id, std::string address, Duration timeout, Callback<absl::Status> done) = 0;
   // Like AddMember, but the node stays a learner: it applies the log and serves requests, but never votes or leads

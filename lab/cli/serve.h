@@ -2,8 +2,8 @@
 #pragma once
 
 #include "absl/status/status.h"
+#include "base/net/address.h"
 #include "server/api/access/request_filter.h"
-#include "server/http/address.h"
 #include "server/http/engine/http_server.h"
 
 namespace raftly {

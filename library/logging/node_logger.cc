@@ -6,6 +6,7 @@
 #include <variant>
 #include <vector>
 
+#include <utility>
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "raft/machine/user_code.h"
@@ -138,6 +139,55 @@ void NodeLogger::On(const OldCopyFound& event) {
             {{"reason", event.evidence}});
 }
 
+void NodeLogger::OnMembersChanged(const Members& members) {
+  if (!std::exchange(members_, members) && !members.nodes.empty()) WarnOfIgnoredSettings();
+}
+
+void NodeLogger::WarnOfIgnoredSettings() const {
+  for (const auto& [node, given] : advice_.given) {
+    if (members_->nodes.contains(node) || node == advice_.self) continue;
+    if (members_->nodes.size() > 1) {
+      log_.Warn("a node in the settings is not a member, and is ignored", {{"peer", node}});
+    } else {
+      log_.Warn(
+          "this node is the only member, although its settings name a peer: restore or recover one node, and let the "
+          "others join",
+          {{"peer", node}});
+    }
+  }
+  const std::map<NodeId, Member> differing = DifferingAddresses(*members_, advice_.given);
+  const bool can_elect =
+      members_->nodes.size() == 1 || HasQuorum(members_->configuration, [&](const NodeId& node) {
+        return !differing.contains(node) || differing.at(node).peer_address == members_->nodes.at(node).peer_address;
+      });
+  for (const auto& [node, given] : differing) {
+    const Member& stored = members_->nodes.at(node);
+    const auto kind = given.peer_address != stored.peer_address ? &Member::peer_address : &Member::client_address;
+    const Cure cure = can_elect ? ReplaceByItself(*members_, node, given)
+                                : Cure{.kind = Cure::Kind::kChangeAddresses, .nodes = differing};
+    log_.Warn(
+        "an address in the settings differs from the log and is ignored; change the stored one only if it is wrong",
+        {{"member", node}, {"given", given.*kind}, {"stored", stored.*kind}, advice_.describe(cure, *members_)});
+  }
+}
+
+LogField NodeLogger::HowToReplace(const NodeId& node) const {
+  Members members = members_.value_or(Members{});
+  return advice_.describe(ReplaceByItself(members, node, members.nodes[node]), members);
+}
+
+void NodeLogger::On(const DirectoryLost& event) {
+  if (!rejections_.Allow("directory of " + event.node, now_)) return;
+  if (event.node != advice_.self) {
+    return log_.Warn("peer runs on another data directory: if the right one is lost, replace the peer as a member",
+                     {{"peer", event.node}, HowToReplace(event.node)});
+  }
+  log_.Error(
+      "this node has lost its data directory, and does not vote until a leader replaces it as a member; for a fresh "
+      "start, stop all nodes first",
+      {HowToReplace(event.node), {"see", "docs/operations/recovery.md#a-lost-data-directory"}});
+}
+
 void NodeLogger::On(const ApplyStalled& event) {
   log_.Warn("state machine is stalled: it has applied no entry for 5 s",
             {{"applied_index", Number(event.applied)}, {"commit_index", Number(event.commit)}});
@@ -233,7 +283,7 @@ void NodeLogger::LogEvent(const LogTruncated& event) {
 
 void NodeLogger::LogEvent(const PeerLostLog& event) {
   log_.Error("peer lost entries that it had acknowledged: replace it as a member under its own id",
-             {{"peer", event.peer}, {"acknowledged", Number(event.acknowledged)}});
+             {{"peer", event.peer}, {"acknowledged", Number(event.acknowledged)}, HowToReplace(event.peer)});
 }
 
 void NodeLogger::LogEvent(const VotingRightGranted& event) {

@@ -6,21 +6,33 @@
 #include <map>
 #include <string>
 
+#include <functional>
 #include "library/logging/log.h"
 #include "library/logging/log_rate_limiter.h"
+#include "raft/membership/cure.h"
 #include "raft/state/observer.h"
 
 namespace raftly {
 
 class NodeLogger : public NodeObserver {
  public:
+  // What the logger needs to tell the user how to cure a problem.
+  struct Advice {
+    NodeId self = {};
+    std::map<NodeId, Member> given = {};  // the addresses in the user's settings
+    std::function<LogField(const Cure&, const Members&)> describe = [](const Cure& cure, const Members&) {
+      return LogField("call", AsLibraryCall(cure));
+    };
+  };
+
   // `log` must outlive this object.
-  explicit NodeLogger(const Logger& log) : log_(log) {}
+  NodeLogger(const Logger& log, Advice advice) : log_(log), advice_(std::move(advice)) {}
 
   void OnRecovered(const Wal::OpenResult& opened, Duration took) override;
   void OnEvent(const NodeEvent& event) override {
     std::visit([this](const auto& one) { On(one); }, event);
   }
+  void OnMembersChanged(const Members& members) override;
   void OnStep(Time now, const RaftCore& core) override;
   // Logs that a message's sender id does not match the sender's TLS certificate. Call it on the node's event loop.
   void OnPeerIdentityMismatch(const NodeId& claimed, const std::string& why, Time now);
@@ -32,6 +44,7 @@ class NodeLogger : public NodeObserver {
   void On(const ClusterIdLearned& event);
   void On(const IdentityRebuilt& event);
   void On(const OldCopyFound& event);
+  void On(const DirectoryLost& event);
   void On(const ApplyStalled& event);
   void On(const ApplyLags& event);
   void On(const ApplyResumed& event);
@@ -63,8 +76,11 @@ class NodeLogger : public NodeObserver {
   bool ShouldSuppress(const ElectionStarted& event);
   void RejectedBy(const NodeId& peer, const std::string& why);
   void MarkReachable(const NodeId& peer);
+  void WarnOfIgnoredSettings() const;
+  LogField HowToReplace(const NodeId& node) const;
 
   const Logger& log_;
+  const Advice advice_;
   // All following fields are used only on the node's event loop.
   Time now_ = Time::min();              // the time passed to the latest RaftEvent or OnStep
   std::map<NodeId, Time> unreachable_;  // unreachable peers, with the time of the latest failed call
@@ -78,6 +94,7 @@ class NodeLogger : public NodeObserver {
   };
   Search search_;
   Configuration logged_configuration_;
+  std::optional<Members> members_;
   // Limits the log lines about rejected messages, because a faulty peer could cause any number of them.
   LogRateLimiter rejections_{std::chrono::minutes(1)};
   // Limits the log lines about rejected requests for votes.

@@ -117,8 +117,11 @@ void RaftCore::OnConfigurationsCommitted() {
 }
 
 void RaftCore::On(const VotingRightChanged& input) {
-  if (may_vote() == input.granted || role_ == Role::kLeader) return;
-  state_.SetVotingRight(input.granted);
+  if (role_ == Role::kLeader) return;
+  const bool could_vote = may_vote();
+  vote_suspended_ = input.in_memory_only && !input.granted;
+  if (!input.in_memory_only && state_.hard_state().may_vote != input.granted) state_.SetVotingRight(input.granted);
+  if (may_vote() == could_vote) return;
   if (input.granted) {
     out_.events.push_back(VotingRightGranted{commit_});
   } else {

@@ -102,6 +102,11 @@ class FileSystem {
   // Deletes a file. Returns OK if there is none. Durable only after SyncDirectory.
   virtual absl::Status Remove(const std::string& path) = 0;
   virtual absl::Status SyncDirectory(const std::string& path) = 0;
+  // Returns PermissionDenied if root runs this process, and an entry of the directory that `matters` belongs to another
+  // user. That user could not read the files that root creates. The name "." stands for the directory itself.
+  virtual absl::Status CheckOwner(const std::string& /*directory*/, bool (* /*matters*/)(std::string_view name)) {
+    return absl::OkStatus();
+  }
   // Locks a directory exclusively. Fails if any process, including this one, already holds the lock. The lock is on the
   // directory itself. A lock file would be less safe: if someone deleted it, a second process could take the lock.
   virtual absl::StatusOr<std::unique_ptr<FileLock>> Lock(const std::string& path) = 0;

@@ -395,27 +395,26 @@ class PosixFileSystem : public FileSystem {
       return locked;
     }
     if (result != 0) return ErrorAt(path, "lock");
-    if (absl::Status status = CheckNotRootInForeignDirectory(path); !status.ok()) return status;
     return std::make_unique<PosixLock>(path, *std::move(fd));
   }
 
- private:
-  // The files that we create are private. If root created them, the owner of the data could not start a node any more.
   // Other users need no check, because they cannot read the owner's files.
-  absl::Status CheckNotRootInForeignDirectory(const std::string& path) {
+  absl::Status CheckOwner(const std::string& path, bool (*matters)(std::string_view)) override {
     if (geteuid() != 0) return absl::OkStatus();
     std::vector<std::string> names = List(path).value_or(std::vector<std::string>());
     names.emplace_back(".");
     for (const std::string& name : names) {
       struct stat info {};
-      if (stat(absl::StrCat(path, "/", name).c_str(), &info) != 0 || info.st_uid == 0) continue;
-      return absl::PermissionDeniedError(absl::StrCat(
-          path, ": belongs to another user, who could not use files of root; run the command with sudo -u '#",
-          info.st_uid, "'"));
+      if (!matters(name) || stat(absl::StrCat(path, "/", name).c_str(), &info) != 0 || info.st_uid == 0) continue;
+      return absl::PermissionDeniedError(
+          absl::StrCat(name == "." ? path : absl::StrCat(path, "/", name),
+                       ": belongs to another user, who could not use files of root; run the command with sudo -u '#",
+                       info.st_uid, "'"));
     }
     return absl::OkStatus();
   }
 
+ private:
   absl::Status CreateWithParents(const std::string& path) {
     const std::string parent = ParentOf(path);
     if (IsDirectory(path)) {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "raft/membership/cure.h"
 #include "raft/storage/identity.h"
 #include "raft/storage/member_addresses.h"
 #include "raft/storage/node_id.h"
@@ -16,7 +17,22 @@ absl::Status AnotherChangeError() {
   return absl::AlreadyExistsError("another membership change is in progress; try again when it has finished");
 }
 
-absl::Status NoMember(const NodeId& node) { return absl::NotFoundError(absl::StrCat(node, " is not a member")); }
+absl::Status NoMember(const Members& current, const NodeId& node) {
+  return absl::NotFoundError(absl::StrCat(node, " is not a member; the members are ", ToString(current.configuration)));
+}
+
+absl::Status MemberAlreadyError(const Members& current, const NodeId& node, const Member& member) {
+  return WithCure(
+      absl::AlreadyExistsError(absl::StrCat(node, " is a member already, at ", current.nodes.at(node).peer_address,
+                                            "; if its data directory or address has changed, replace it")),
+      ReplaceByItself(current, node, member));
+}
+
+absl::Status OnlyVoterError(const NodeId& node) {
+  const std::string address = absl::StrCat(kUnknownHost, ":<port>");
+  return WithCure(absl::InvalidArgumentError(node + " is the only voter; add another one first"),
+                  {.kind = Cure::Kind::kAdd, .nodes = {{"<id>", {address, address}}}});
+}
 
 bool IsChangeInProgress(const Members& current) { return current.configuration.joint() || !current.joining.empty(); }
 
@@ -25,12 +41,17 @@ bool IsChangeInProgress(const Members& current) { return current.configuration.j
 absl::Status CheckAddressesUnused(const Members& current, const NodeId& node, const Member& member,
                                   const NodeId& replaced) {
   for (const auto& [other, known] : current.nodes) {
-    if (other == node || other == replaced) continue;
+    // A node and the voter that it replaces may share an address until the replacement is complete.
+    const bool is_partner =
+        known.replaces == node || (!replaced.empty() && current.nodes.at(replaced).replaces == other);
+    if (other == node || other == replaced || is_partner) continue;
     for (const auto& [theirs, ours] :
          {std::pair(known.peer_address, member.peer_address), std::pair(known.client_address, member.client_address)}) {
-      if (!ours.empty() && CanonicalAddress(ours) == CanonicalAddress(theirs)) {
-        return absl::InvalidArgumentError(absl::StrCat(ours, " is the address of ", other));
-      }
+      if (ours.empty() || CanonicalAddress(ours) != CanonicalAddress(theirs)) continue;
+      const std::string why = absl::StrCat(ours, " is the address of ", other, "; if ", other, " is gone for good, ");
+      if (!replaced.empty())
+        return WithCure(absl::InvalidArgumentError(why + "remove it first"), {Cure::Kind::kRemove, other});
+      return WithCure(absl::InvalidArgumentError(why + "replace it"), {Cure::Kind::kReplace, other, {{node, member}}});
     }
   }
   return absl::OkStatus();
@@ -106,6 +127,8 @@ bool HasRestarted(const Member& member, const MemberReport& report) {
 absl::StatusOr<Members> AddMember(const Members& current, const NodeId& node, Member member, bool stays_learner) {
   if (node.empty()) return absl::InvalidArgumentError("a member needs an id");
   if (const auto known = current.nodes.find(node); known != current.nodes.end()) {
+    // This is the node's first request to join. It keeps the addresses with which an operator has added it.
+    if (known->second.incarnation.empty() && !member.incarnation.empty()) return current;
     const bool same_directory = IsSameDirectory(member.incarnation, known->second.incarnation);
     // If the node is already a learner but now has a different data directory, treat the request as a replacement of
     // that learner. This is safe because learners do not vote.
@@ -114,8 +137,7 @@ absl::StatusOr<Members> AddMember(const Members& current, const NodeId& node, Me
     }
     if (same_directory || (known->second.incarnation.empty() && known->second.peer_address == member.peer_address))
       return current;
-    return absl::AlreadyExistsError(
-        absl::StrCat(node, " is a member already; if its data directory or address has changed, replace it"));
+    return MemberAlreadyError(current, node, member);
   }
   if (current.joining.contains(node)) return current;
   if (IsChangeInProgress(current)) return AnotherChangeError();
@@ -131,9 +153,15 @@ absl::StatusOr<Members> ReplaceMember(const Members& current, const NodeId& old,
   if (node.empty()) return absl::InvalidArgumentError("a member needs an id");
   if (IsChangeInProgress(current)) return AnotherChangeError();
   const auto old_member = current.nodes.find(old);
-  if (old_member == current.nodes.end()) return NoMember(old);
-  if (node != old && current.nodes.contains(node))
-    return absl::AlreadyExistsError(absl::StrCat(node, " is a member already"));
+  const bool is_other_member = node != old && current.nodes.contains(node);
+  if (old_member == current.nodes.end()) {
+    if (is_other_member) return NoMember(current, old);
+    return WithCure(
+        absl::NotFoundError(absl::StrCat(NoMember(current, old).message(), "; you can add ", node, " instead")),
+        {.kind = Cure::Kind::kAdd, .nodes = {{node, member}}});
+  }
+  if (is_other_member)
+    return absl::AlreadyExistsError(absl::StrCat(node, " is a member already, so it cannot replace ", old));
   if (absl::Status status = CheckAddressesUnused(current, node, member, old); !status.ok()) return status;
   if (current.nodes.size() >= kMaxMembers && node != old) {
     return absl::InvalidArgumentError(absl::StrCat("the cluster has ", kMaxMembers, " members, which is the maximum"));
@@ -154,9 +182,7 @@ absl::StatusOr<Members> ReplaceMember(const Members& current, const NodeId& old,
   }
   next.configuration.learners.erase(old);
   next.configuration.voters.erase(old);
-  if (next.configuration.voters.empty()) {
-    return absl::InvalidArgumentError(absl::StrCat(old, " is the only voter; add another one before you replace it"));
-  }
+  if (next.configuration.voters.empty()) return OnlyVoterError(old);
   // A learner does not vote, so one configuration change can both remove it and add its replacement.
   // Exception: a learner that returns with the same id but a new data directory is removed first and added later.
   // Otherwise the leader would assume that the learner still has the entries that it acknowledged earlier.
@@ -188,19 +214,17 @@ absl::StatusOr<Members> RemoveMember(const Members& current, const NodeId& node)
     return next;
   }
   if (!current.joining.empty()) return AnotherChangeError();
-  if (!current.configuration.IsMember(node)) return NoMember(node);
+  if (!current.configuration.IsMember(node)) return NoMember(current, node);
   Members next = current;
   next.configuration.voters.erase(node);
   next.configuration.learners.erase(node);
-  if (next.configuration.voters.empty()) {
-    return absl::InvalidArgumentError(absl::StrCat(node, " is the only voter and cannot be removed"));
-  }
+  if (next.configuration.voters.empty()) return OnlyVoterError(node);
   return next;
 }
 
 absl::StatusOr<Members> PromoteMember(const Members& current, const NodeId& node) {
   if (current.configuration.voters.contains(node)) return current;
-  if (!current.configuration.learners.contains(node)) return NoMember(node);
+  if (!current.configuration.learners.contains(node)) return NoMember(current, node);
   if (IsChangeInProgress(current)) return AnotherChangeError();
   Members next = current;
   next.nodes[node].promote = true;

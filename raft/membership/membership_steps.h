@@ -8,6 +8,7 @@
 // (thesis §4.2.1).
 //
 // Errors: InvalidArgument, NotFound, or AlreadyExists if another change is in progress or the node is a member already.
+// An error carries a Cure if one step removes its cause.
 #pragma once
 
 #include <functional>

@@ -160,18 +160,18 @@ absl::Status NodeIdentity::CheckHeader(const NodeId& from, const MessageHeader& 
                                        const std::map<NodeId, Member>& in_log) const {
   if (from == self_ && header.incarnation == incarnation()) {
     return PeerRejectedError(
-        absl::StrCat(self_, " calls itself at the address of ", header.to, ": correct this address in -peers"));
+        absl::StrCat(self_, " calls itself at the address of ", header.to, ": this address is wrong"));
   }
   if (!cluster_id().empty() && header.cluster_id.empty() && !IsKnownDirectory(from, header.incarnation, in_log)) {
     return PeerRejectedError(absl::StrCat(self_, " rejects ", from, ", which sent no cluster id"));
   }
   if (!header.cluster_id.empty() && !cluster_id().empty() && header.cluster_id != cluster_id()) {
     return PeerRejectedError(absl::StrCat(self_, " rejects ", from, " of cluster ", header.cluster_id,
-                                          ": an address in -peers belongs to another cluster"));
+                                          ": an address belongs to another cluster"));
   }
   if (!header.to.empty() && header.to != self_) {
     return PeerRejectedError(absl::StrCat(self_, " rejects ", from, ", which addressed ", header.to,
-                                          ": its -peers gives ", header.to, " the address of ", self_));
+                                          ": its address for ", header.to, " leads to ", self_));
   }
   if (IsLaterIncarnation(incarnation(), header.to_incarnation)) {
     return PeerRejectedError(

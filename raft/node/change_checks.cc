@@ -3,25 +3,63 @@
 #include <algorithm>
 #include <map>
 
+#include <vector>
+#include "absl/strings/cord.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "raft/membership/cure.h"
 #include "raft/storage/member_addresses.h"
 
 namespace raftly {
 namespace {
 
+// Marks the errors for which AwaitsVoters() is true.
+constexpr char kAwaitsVotersPayload[] = "raftly/awaits-voters";
+
+// Replaces the loopback hosts of a member by a placeholder.
+Member InTheNetwork(Member member) {
+  for (std::string* address : {&member.peer_address, &member.client_address}) {
+    if (IsLoopbackAddress(*address)) *address = ToString(Address{kUnknownHost, SplitAddress(*address).port});
+  }
+  return member;
+}
+
+// Explains how to leave loopback, given that the change brings new addresses for `node`.
+absl::Status LoopbackError(const absl::Status& why, const Members& now, const NodeId& node, const Member& member) {
+  const auto error = [&](const char* advice, const Cure& cure) {
+    return WithCure(absl::InvalidArgumentError(absl::StrCat(why.message(), "; ", advice)), cure);
+  };
+  std::map<NodeId, Member> moved;
+  for (const auto& [id, stored] : now.nodes) moved.emplace(id, InTheNetwork(stored));
+  // Several members cannot leave loopback one by one, because each step would be refused.
+  if (moved != now.nodes && moved.size() > 1) {
+    return error("stop all members, and give each directory their addresses in the network",
+                 {.kind = Cure::Kind::kChangeAddresses, .nodes = moved});
+  }
+  const char* const advice = "let the former listen on the network, and give it that address";
+  if (moved != now.nodes) return error(advice, ReplaceByItself(now, moved.begin()->first, moved.begin()->second));
+  if (now.nodes.contains(node)) return error(advice, ReplaceByItself(now, node, InTheNetwork(member)));
+  const Cure::Kind kind = member.replaces.empty() ? Cure::Kind::kAdd : Cure::Kind::kReplace;
+  return error(advice, {kind, member.replaces, {{node, InTheNetwork(member)}}, /*stays_learner=*/!member.promote});
+}
+
 // Checks only changes that bring a new address, so that a member with a wrong one can always be removed.
-absl::Status CheckNewAddresses(const Members& now, const Members& next) {
+absl::Status CheckNewAddresses(const Members& now, const Members& next, AddressForm form) {
   std::map<NodeId, Member> future = BuildMembers(next.configuration, next.nodes).nodes;
   for (const auto& [node, member] : next.joining) future.insert_or_assign(node, member);
-  const bool has_new = std::any_of(future.begin(), future.end(), [&](const auto& one) {
+  const auto changed = std::find_if(future.begin(), future.end(), [&](const auto& one) {
     const auto old = now.nodes.find(one.first);
     return old == now.nodes.end() || old->second.peer_address != one.second.peer_address ||
            old->second.client_address != one.second.client_address;
   });
-  const absl::Status status = has_new ? CheckMemberAddresses(future) : absl::OkStatus();
-  if (status.ok()) return absl::OkStatus();
-  return absl::InvalidArgumentError(absl::StrCat(
-      status.message(), "; give that node an address in the network first (docs/operations/members.md#addresses)"));
+  const absl::Status status = changed == future.end() ? absl::OkStatus() : CheckMemberAddresses(future, form);
+  return status.ok() ? status : LoopbackError(status, now, changed->first, changed->second);
+}
+
+bool HasStored(const NodeId& node, const NodeStatus& leader, Index index) {
+  return node == leader.id || std::any_of(leader.peers.begin(), leader.peers.end(), [&](const PeerStatus& peer) {
+           return peer.id == node && peer.match >= index;
+         });
 }
 
 }  // namespace
@@ -36,21 +74,31 @@ absl::StatusOr<bool> MemberAnswers(const NodeId& node, const NodeStatus& leader,
 }
 
 absl::StatusOr<Members> CheckChange(const Members& now, absl::StatusOr<Members> next, const NodeStatus& leader,
-                                    Time asked_at) {
+                                    ChangeArrival arrival, AddressForm form) {
   if (!next.ok()) return next;
-  if (absl::Status status = CheckNewAddresses(now, *next); !status.ok()) return status;
-  // If the voters change, a peer counts only if it has responded since the request arrived, because a peer that has
-  // just died still looks reachable for a while.
-  const Time since = next->configuration.voters == now.configuration.voters ? Time::min() : asked_at;
-  const auto has_majority = [&](bool if_undecided) {
-    return HasQuorum(Configuration{.voters = next->configuration.voters},
-                     [&](const NodeId& node) { return MemberAnswers(node, leader, since).value_or(if_undecided); });
+  if (absl::Status status = CheckNewAddresses(now, *next, form); !status.ok()) return status;
+  const Configuration future{.voters = next->configuration.voters};
+  if (future.voters == now.configuration.voters) arrival = {Time::min(), Index{}};
+  // An earlier answer does not count, because a peer that has just died still looks reachable for a while.
+  const auto answers = [&](const NodeId& node) { return MemberAnswers(node, leader, arrival.at); };
+  const auto counts = [&](const NodeId& node) {
+    return answers(node).value_or(false) && HasStored(node, leader, arrival.commit);
   };
-  if (has_majority(false)) return next;
-  if (has_majority(true)) return absl::AbortedError("a majority has not responded yet");
-  return absl::OutOfRangeError(
-      "a majority of the future voters does not respond, so the cluster could not commit anything; "
-      "start the nodes that are down, or remove them first");
+  if (HasQuorum(future, counts)) return next;
+
+  std::vector<std::string> reasons;
+  for (const NodeId& node : future.voters) {
+    if (!counts(node))
+      reasons.push_back(node + (answers(node).value_or(false) ? " lacks committed entries" : " does not respond"));
+  }
+  absl::Status error = absl::OutOfRangeError(
+      absl::StrCat("a majority of the future voters could not commit anything: ", absl::StrJoin(reasons, ", "),
+                   "; bring these nodes up to date, or remove them first"));
+  if (HasQuorum(future, [&](const NodeId& node) { return answers(node).value_or(true); }))
+    error.SetPayload(kAwaitsVotersPayload, absl::Cord("1"));
+  return error;
 }
+
+bool AwaitsVoters(const absl::Status& error) { return error.GetPayload(kAwaitsVotersPayload).has_value(); }
 
 }  // namespace raftly

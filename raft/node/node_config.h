@@ -8,6 +8,7 @@
 #include "raft/membership/admission.h"
 #include "raft/membership/node_identity.h"
 #include "raft/state/snapshot_policy.h"
+#include "raft/storage/member_addresses.h"
 #include "raft/storage/wal/wal.h"
 #include "raftly/advanced/config.h"
 
@@ -31,6 +32,9 @@ struct NodeConfig {
   // The addresses of this node and its peers at the first start. Ignored once the log or a snapshot contains a cluster
   // configuration.
   std::map<NodeId, Member> first_members;
+  AddressForm address_form = AddressForm::kHostAndPort;
+  // Whether a node that was restored from a backup refuses other nodes in `first_members` until one has joined.
+  bool restored_node_refuses_peers = false;
   // Whether the cluster's membership can change. If false, the node refuses ChangeMembers and ignores membership
   // changes in its log. All nodes must therefore use the same value.
   bool members_may_change = false;

@@ -68,6 +68,8 @@ struct NodeStatus {
   bool repairing = false;
   // True while this node refuses clients, because it seems to have founded a second cluster (founder_guard.h).
   bool second_cluster = false;
+  // True while this node has no entries, and peers address it as an older data directory.
+  bool lost_directory = false;
   // True while this follower's calls to the leader's address are rejected, for example because another node is there.
   bool rejected_by_leader = false;
   // True if the node's state machine is corrupt, or if entries that must be applied are unreadable. Loading a snapshot

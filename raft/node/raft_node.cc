@@ -9,6 +9,7 @@
 #include <variant>
 
 #include "absl/strings/str_cat.h"
+#include "raft/membership/cure.h"
 #include "raft/membership/founder_guard.h"
 #include "raft/membership/member_table.h"
 #include "raft/membership/membership_driver.h"
@@ -222,7 +223,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   // Peers.
   void Handle(PeerRequest& item);
   void Handle(PeerReply& item);
-  void OnMisdirected(const NodeId& from, const MessageHeader& header, std::string why);
+  void OnMisdirected(const NodeId& from, const MessageHeader& header, const absl::Status& error);
   void LearnFromReply(const NodeId& peer, const Reply& reply);
   void BeginIncarnationAfter(const std::string& known, const std::string& evidence);
   void LookForLaterIncarnation(const NodeId& peer);
@@ -282,16 +283,17 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   PublishedStatus published_;
   RequestLimiter limiter_{config_.limits};
   std::atomic<bool> repairing_{false};
-  std::atomic<bool> second_cluster_{false};  // the latest verdict of founder_guard_
+  std::atomic<bool> second_cluster_{false};  // see FounderGuard
 
   // After startup, the following fields are used only on the node's event loop.
   NodeIdentity identity_;
   MemberTable member_table_{config_.first_members};
   PeerVerifier verifier_;
   MembershipDriver membership_;
-  FounderGuard founder_guard_{config_.members_may_change && !config_.core.joins && !config_.cluster_exists};
+  const FounderGuard founder_guard_{config_.members_may_change && !config_.core.joins && !config_.cluster_exists};
   std::pair<NodeId, std::string> probed_leader_;  // the leader that was probed last, and its address
   std::map<NodeId, Time> probe_rejected_at_;
+  std::optional<Time> addressed_as_lost_at_;  // when a peer last addressed this empty node as an older directory
   Integrity integrity_{config_.repair_timeout};
   RepairServer repair_server_{config_.core.protections, member_table_};
   const std::shared_ptr<Startup> startup_;
@@ -992,7 +994,7 @@ void RaftNode::Impl::Handle(PeerRequest& item) {
   const PeerVerifier::Verdict verdict = verifier_.Check(item.request, *core_, now);
   switch (verdict.kind) {
     case Kind::kMisdirected:
-      OnMisdirected(from, header, verdict.why);
+      OnMisdirected(from, header, verdict.error);
       return item.reply(verdict.error);
     case Kind::kStillJoining:
       return item.reply(absl::UnavailableError(verdict.why));
@@ -1020,13 +1022,20 @@ void RaftNode::Impl::Handle(PeerRequest& item) {
   StepCore(now, RequestReceived{call, std::move(item.request), verdict.proven_member});
 }
 
-void RaftNode::Impl::OnMisdirected(const NodeId& from, const MessageHeader& header, std::string why) {
+void RaftNode::Impl::OnMisdirected(const NodeId& from, const MessageHeader& header, const absl::Status& error) {
   const Time now = Now();
-  founder_guard_.OnMisdirected(header, identity_.identity(), members(), core_->log().last().index, now);
-  second_cluster_ = founder_guard_.RefusesClients(now);
-  if (second_cluster_) why = std::string(SecondClusterError().message());
+  const Index last = core_->log().last().index;
+  if (founder_guard_.ShowsSecondCluster(header, identity_.identity(), members(), last)) second_cluster_ = true;
+  const std::string why((second_cluster_ ? SecondClusterError() : error).message());
   observer_.OnEvent(RequestMisdirected{from, why});
   published_.ShowError(now, why);
+  if (second_cluster_ || last || !IsNewDirectory(error)) return;
+
+  addressed_as_lost_at_ = now;
+  if (config_.core.joins) return;
+  // A majority of such nodes would otherwise found a second cluster.
+  StepCore(now, VotingRightChanged{.granted = false, .in_memory_only = true});
+  observer_.OnEvent(DirectoryLost{config_.core.self});
 }
 
 void RaftNode::Impl::Handle(PeerReply& item) {
@@ -1070,7 +1079,9 @@ void RaftNode::Impl::LookForLaterIncarnation(const NodeId& peer) {
   AskForPeerInfo(peer, [this, peer](std::optional<PeerInfo> info) {
     const auto member = members().nodes.find(peer);
     if (!info || member == members().nodes.end()) return;
-    if (!IsLaterIncarnation(info->incarnation, member->second.incarnation)) return;
+    const std::string& known = member->second.incarnation;
+    if (!known.empty() && !IsSameDirectory(info->incarnation, known)) observer_.OnEvent(DirectoryLost{peer});
+    if (!IsLaterIncarnation(info->incarnation, known)) return;
     member_table_.SetPeerInfo(peer, *std::move(info));
     AdvanceMembershipChange();
   });
@@ -1113,12 +1124,15 @@ void RaftNode::Impl::AskForPeerInfo(const NodeId& peer, absl::AnyInvocable<void(
 // otherwise call each other, so a wrong address would go unnoticed until the next election.
 void RaftNode::Impl::ProbePeerIdentity(const NodeId& peer) {
   if (halted_) return;
-  const auto on_reply = [weak = weak_from_this(), peer](const absl::StatusOr<Reply>& reply) {
+  // A node that has lost its directory asks for no votes. So only this reply tells it of voters that its settings lack.
+  const bool needs_voters = addressed_as_lost_at_ && !config_.core.joins;
+  const auto on_reply = [weak = weak_from_this(), peer, needs_voters](const absl::StatusOr<Reply>& reply) {
     const auto self = weak.lock();
     if (self == nullptr) return;
+    EventLoop& loop = self->environment_.loop;
+    if (reply.ok() && needs_voters) loop.Post([self, reply] { self->verifier_.OnReply(*reply); });
     if (reply.ok()) return self->StopIfClone(peer, *reply);
     if (absl::IsNotFound(reply.status())) return;  // the peer is no member any more
-    EventLoop& loop = self->environment_.loop;
     if (IsPeerRejected(reply.status())) {
       loop.Post([weak, peer, why = reply.status()] {
         if (const auto node = weak.lock()) node->OnRejectedByPeer(peer, why);
@@ -1215,25 +1229,29 @@ void RaftNode::Impl::SaveIdentity() {
 }
 
 void RaftNode::Impl::ServeJoin(const JoinRequest& request, ReplyFn reply) {
-  constexpr char kJoinsAreOff[] = "accept_joins is off, so call AddMember on the leader";
   const auto refuse = [&](std::string why) { reply(Reply(JoinReply{.refusal = std::move(why)})); };
-  if (!config_.accepts_joins && !members().nodes.contains(request.from)) return refuse(kJoinsAreOff);
+  if (const absl::Status valid = CheckAddress(request.address, config_.address_form); !valid.ok())
+    return refuse(std::string(valid.message()));
+  if (!IsUniqueId(request.header.incarnation)) return refuse("its incarnation is invalid");
+  const Member member{.peer_address = request.address, .incarnation = request.header.incarnation};
+  const std::string joins_are_off =
+      "accept_joins is off, so call " + AsLibraryCall(ReplaceByItself(members(), request.from, member));
+  if (!config_.accepts_joins && !members().nodes.contains(request.from)) return refuse(joins_are_off);
   const std::string& cluster = request.header.cluster_id;
   if (!cluster.empty() && cluster != identity_.cluster_id()) return refuse("it belongs to another cluster");
-  const Member member{.peer_address = request.address, .incarnation = request.header.incarnation};
   JoinReply answer{.leader = core_->leader(), .members = member_table_.PeerAddresses(members().nodes, /*self=*/{})};
   if (!config_.accepts_joins) {
     // A node that AddMember has added may know only a follower. It accepts the leader once that follower has named it.
-    answer.refusal = kJoinsAreOff;
+    answer.refusal = joins_are_off;
     return reply(Reply(std::move(answer)));
   }
   // Each attempt to join is a new request, so it cannot wait for replies that are newer than itself.
-  const auto join = [this, node = request.from, member](const Members& now) {
-    return CheckChange(now, JoinMember(now, node, member), status(), Time::min());
+  const auto join = [this, node = request.from, member, commit = status().commit_index](const Members& now) {
+    return CheckChange(now, JoinMember(now, node, member), status(), {Time::min(), commit}, config_.address_form);
   };
   ChangeMembers(join, Now() + config_.call_timeout,
                 [answer, reply = std::move(reply)](const absl::StatusOr<Applied>& applied) mutable {
-                  answer.refusal = std::string(applied.status().message());
+                  answer.refusal = std::string(WithLibraryCall(applied.status()).message());
                   reply(Reply(std::move(answer)));
                 });
 }
@@ -1400,7 +1418,6 @@ void RaftNode::Impl::Handle(LogTailRequest& item) {
 }
 
 void RaftNode::Impl::Publish() {
-  if (second_cluster_) second_cluster_ = founder_guard_.RefusesClients(Now());
   published_.Update(Now(), core_->catch_up_target(), [this](NodeStatus& status) { FillStatus(status); });
 }
 
@@ -1417,6 +1434,8 @@ void RaftNode::Impl::FillStatus(NodeStatus& status) const {
   status.removed = core_->removed();
   status.apply_lags = apply_watchdog_.lags();
   status.second_cluster = second_cluster_;
+  status.lost_directory = !status.last_index && addressed_as_lost_at_ &&
+                          Now() < *addressed_as_lost_at_ + config_.call_timeout + 2 * status.timings.election_timeout;
   // A rejected probe is repeated after call_timeout.
   const auto rejected = probe_rejected_at_.find(core_->leader());
   status.rejected_by_leader =

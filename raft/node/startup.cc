@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "raft/membership/cure.h"
+#include "raft/repair/offline.h"
 #include "raft/state/errors.h"
 
 namespace raftly {
@@ -12,28 +14,38 @@ namespace {
 // How long to wait before retrying the repair of a corrupt log when the disk is full.
 constexpr Duration kFullDiskRetry = std::chrono::seconds(1);
 
-// Whether the log shows that the directory `incarnation` has founded a cluster that has never had another member.
-bool HasAlwaysBeenAlone(const Wal::OpenResult& log, const std::string& incarnation) {
-  if (log.base.index) return false;
-  bool is_founder = false;
+// Returns the newest members in the log if no entry there names more than one, and otherwise nullopt.
+std::optional<Members> MembersIfAlwaysAlone(const Wal::OpenResult& log) {
+  Members newest;
   for (const Entry& entry : log.entries) {
-    const auto members = entry.type == EntryType::kConfig ? DecodeMembers(entry.data.view()) : std::nullopt;
-    if (!members) continue;
-    if (members->nodes.size() != 1) return false;
-    is_founder = members->nodes.begin()->second.incarnation == incarnation;
+    auto members = entry.type == EntryType::kConfig ? DecodeMembers(entry.data.view()) : std::nullopt;
+    if (members) newest = *std::move(members);
+    if (newest.nodes.size() > 1) return std::nullopt;
   }
-  return is_founder;
+  return newest;
 }
 
-// The members in the log take precedence over the configured ones. So a node whose first start lacked its peers would
-// go on serving its own cluster beside theirs. A cluster that has shrunk or was restored may keep its old peers.
-absl::Status CheckNotFoundedAlone(const NodeConfig& config, const Wal::OpenResult& log) {
-  if (config.first_members.size() < 2 || !HasAlwaysBeenAlone(log, log.hard_state.owner.incarnation))
+// The members in the log take precedence over the configured ones. So a node that began a cluster alone would go on
+// serving it beside that of its peers. A cluster that has shrunk may keep its old peers, and a compacted log may hide
+// that it has.
+absl::Status CheckNotFoundedAlone(const NodeConfig& config, FileSystem& files, const Wal::OpenResult& log) {
+  const std::optional<Members> alone = config.first_members.size() < 2 ? std::nullopt : MembersIfAlwaysAlone(log);
+  if (!alone) return absl::OkStatus();
+  const auto refuse = [&](const char* why) {
+    return WithCure(absl::FailedPreconditionError(config.data_dir + why), {Cure::Kind::kStartAlone});
+  };
+  if (!log.base.index) {
+    if (alone->nodes.empty() || alone->nodes.begin()->second.incarnation != log.hard_state.owner.incarnation)
+      return absl::OkStatus();
+    return refuse(
+        ": holds a cluster that this node has founded alone, but now the node is given peers; to form a new cluster "
+        "with them, empty the directory; to keep its data, start without peers and let them join");
+  }
+  if (!config.restored_node_refuses_peers || log.base.index != offline::IndexOfRestoredBackup(files, config.data_dir))
     return absl::OkStatus();
-  return absl::FailedPreconditionError(absl::StrCat(
-      config.data_dir,
-      ": holds a cluster that this node has founded alone, but now the node is given peers; to keep its data, start "
-      "without peers and let them join; to form a new cluster with them, empty the directory"));
+  return refuse(
+      ": was restored as a cluster of one node, but now the node is given peers; restore one node, and let the others "
+      "join (docs/operations/backup.md#restore-a-cluster); start only that one node without peers");
 }
 
 }  // namespace
@@ -63,7 +75,7 @@ absl::StatusOr<DirectoryContents> Startup::ReadDirectory() {
   if (absl::IsDataLoss(opened.status())) return AssessDamage(opened.status(), wal);
   if (!opened.ok()) return opened.status();
   if (absl::Status status = identity_.CheckAgainstLog(*opened, snapshots_->application()); !status.ok()) return status;
-  if (absl::Status status = CheckNotFoundedAlone(config_, *opened); !status.ok()) return status;
+  if (absl::Status status = CheckNotFoundedAlone(config_, environment_.files, *opened); !status.ok()) return status;
   absl::StatusOr<std::optional<Snapshots::Info>> snapshot = snapshots_->Open(opened->base);
   if (absl::IsDataLoss(snapshot.status())) {
     opened->log.reset();  // unlocks the directory

@@ -13,6 +13,7 @@
 #include "base/json_fields.h"
 #include "raft/repair/directory_report.h"
 #include "raft/state/state_loader.h"
+#include "raft/storage/data_directory.h"
 #include "raft/storage/identity.h"
 #include "raft/storage/member_addresses.h"
 #include "raft/storage/snapshot_store.h"
@@ -68,12 +69,6 @@ std::string EncodeRestoreRecord(const RestoreRecord& record) {
   return json.Close() + "\n";
 }
 
-// Whether a node stores data in a file of this name. A restore ignores all other files, such as lost+found or a backup.
-bool IsNodeFile(std::string_view name) {
-  return name == "identity" || name == "addresses" || name.starts_with("raft.end") || name.starts_with("raft.wal") ||
-         name.starts_with("raft-0000") || name.starts_with("snapshot-0000") || name == "snapshot.reserve";
-}
-
 absl::Status RemoveNodeFiles(FileSystem& files, const std::string& directory, const std::string& except = {}) {
   const auto paths = NodeFiles(files, directory);
   if (!paths.ok()) return paths.status();
@@ -86,7 +81,7 @@ absl::Status RemoveNodeFiles(FileSystem& files, const std::string& directory, co
 
 absl::StatusOr<std::unique_ptr<FileLock>> LockDirectory(const StoppedNode& node) {
   if (absl::Status status = CheckApplication(node.files, node.directory, node.application); !status.ok()) return status;
-  return node.files.Lock(node.directory);
+  return LockDataDirectory(node.files, node.directory);
 }
 
 // Reads the directory, and fails if it belongs to another node.
@@ -123,7 +118,7 @@ absl::StatusOr<AddressChanges> AddressDifferences(const StoppedNode& node, const
 }
 
 absl::Status CheckAddresses(const StoppedNode& node, const Plan& plan) {
-  const absl::Status usable = CheckMemberAddresses(plan.members);
+  const absl::Status usable = CheckMemberAddresses(plan.members, node.address_form);
   if (usable.ok()) return absl::OkStatus();
   return absl::InvalidArgumentError(absl::StrCat(usable.message(), "; correct ", node.names.addresses));
 }
@@ -259,7 +254,9 @@ class Founder {
     if (!interrupted_ && !paths->empty()) return RecognizeEarlierRestore(record);
 
     plan_.members[node_.id] = AddressesOf(node_, node_.id);
-    absl::Status status = Approve(node_, plan_, interrupted_ ? Confirm() : confirm);
+    // A restore prepares the directory for its owner, whereas a node that starts in an empty one will use it itself.
+    absl::Status status = files_.CheckOwner(directory_, [](std::string_view name) { return name == "."; });
+    if (status.ok()) status = Approve(node_, plan_, interrupted_ ? Confirm() : confirm);
     if (status.ok()) status = OpenMachine();
     if (status.ok() && !interrupted_ && stored_index()) status = NotEmptyError(node_);
     if (status.ok()) status = MarkIncomplete(record);
@@ -522,6 +519,11 @@ absl::Status CheckUnusedSinceRestore(const StoppedNode& node) {
   const absl::StatusOr<DirectoryReport> report = InspectDataDirectory(node.files, node.directory);
   const bool is_unused = finished && report.ok() && report->base.index == finished->index && report->entries.empty();
   return is_unused ? absl::OkStatus() : NotEmptyError(node);
+}
+
+Index IndexOfRestoredBackup(FileSystem& files, const std::string& directory) {
+  const auto finished = ReadRestoreRecord(files, RestoredPath(directory)).value_or(std::nullopt);
+  return finished && !finished->backup.empty() ? finished->index : Index{};
 }
 
 std::string RestoredPath(const std::string& directory) { return directory + kRestored; }

@@ -19,6 +19,7 @@
 #include "raft/env/files.h"
 #include "raft/membership/node_identity.h"
 #include "raft/storage/address_changes.h"
+#include "raft/storage/member_addresses.h"
 #include "raft/storage/members.h"
 #include "raft/storage/snapshot_format.h"
 #include "raftly/advanced/raw_state_machine.h"
@@ -60,6 +61,7 @@ struct StoppedNode {
   NodeId id;                         // If it is empty, the identity file names the node.
   std::map<NodeId, Member> members;  // the addresses that the user has given; an empty one stays as it is
   Names names;
+  AddressForm address_form = AddressForm::kHostAndPort;
 };
 
 // Describes the change that an operation is about to make.
@@ -110,6 +112,9 @@ absl::Status CheckUnusedSinceRestore(const StoppedNode& node);
 
 // Returns the paths of a node's log, snapshots and identity. A missing directory has none.
 absl::StatusOr<std::vector<std::string>> NodeFiles(FileSystem& files, const std::string& directory);
+// Returns the index at which the cluster began if the directory was restored from a backup, and otherwise 0.
+Index IndexOfRestoredBackup(FileSystem& files, const std::string& directory);
+
 std::string RestoredPath(const std::string& directory);
 // Writes the file "restored", durably.
 absl::Status MarkRestored(FileSystem& files, const std::string& directory, const std::string& backup);

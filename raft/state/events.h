@@ -47,6 +47,12 @@ struct OldCopyFound {
   std::string evidence;
 };
 
+// The member `node` runs on another data directory than the one that the cluster knows. That member itself reports this
+// if its directory is empty, and so does the leader. On the event loop, repeatedly.
+struct DirectoryLost {
+  NodeId node;
+};
+
 // ---- Writes
 
 // Log entries have become durable. On the disk executor.
@@ -163,9 +169,9 @@ struct FatalError {
 };
 
 using NodeEvent =
-    std::variant<RaftEvent, CallFailed, RequestMisdirected, ClusterIdLearned, IdentityRebuilt, OldCopyFound, LogSynced,
-                 BatchApplied, ProposalCompleted, ApplyStalled, ApplyLags, ApplyResumed, SnapshotAttempted, ApplyPaused,
-                 StateLoaded, SnapshotRejected, SnapshotDamaged, StateOutdated, RepairEvent, Corruption, StatesDiffer,
-                 ScrubCompleted, FatalError>;
+    std::variant<RaftEvent, CallFailed, RequestMisdirected, ClusterIdLearned, IdentityRebuilt, OldCopyFound,
+                 DirectoryLost, LogSynced, BatchApplied, ProposalCompleted, ApplyStalled, ApplyLags, ApplyResumed,
+                 SnapshotAttempted, ApplyPaused, StateLoaded, SnapshotRejected, SnapshotDamaged, StateOutdated,
+                 RepairEvent, Corruption, StatesDiffer, ScrubCompleted, FatalError>;
 
 }  // namespace raftly

@@ -2,37 +2,21 @@
 
 #include <string>
 
-#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
+#include "base/json.h"
+#include "base/utf8.h"
 
 namespace raftly {
 namespace {
 
-std::string HostOfMember(const std::string& address) {
-  std::string host = absl::AsciiStrToLower(address.substr(0, address.rfind(':')));
-  if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
-  return host.starts_with("::ffff:") ? host.substr(7) : host;
-}
-
-bool IsLoopbackHost(const std::string& host) {
-  if (host.starts_with("127.")) return host.find_first_not_of("0123456789.") == std::string::npos;
-  if (host.ends_with(":1")) return host.find_first_not_of("0:") == host.size() - 1;
-  return host.empty() || host == "localhost";
-}
+// As a JSON string. With this limit, the largest cluster fits into the size that DecodeMembers() accepts.
+constexpr size_t kMaxStoredAddressBytes = 1024;
 
 absl::Status CheckAddressesOfKind(const std::map<NodeId, Member>& members, std::string Member::*kind) {
   std::string local, remote;
   for (const auto& [node, member] : members) {
     const std::string& address = member.*kind;
-    // The address is not known yet, or belongs to a transport that has no hosts and ports.
-    if (address.find(':') == std::string::npos) continue;
-    const std::string host = HostOfMember(address);
-    const std::string description = absl::StrCat(node, " (", address, ")");
-    if (!host.empty() && IsWildcardHost(host)) {
-      return absl::InvalidArgumentError(
-          absl::StrCat(description, " has a wildcard address, to which other machines cannot connect"));
-    }
-    (IsLoopbackHost(host) ? local : remote) = description;
+    if (!address.empty()) (IsLoopbackAddress(address) ? local : remote) = absl::StrCat(node, " (", address, ")");
   }
   if (local.empty() || remote.empty()) return absl::OkStatus();
   return absl::InvalidArgumentError(
@@ -49,15 +33,31 @@ bool ShareAddress(const std::map<NodeId, Member>& members, const NodeId& one, co
 }  // namespace
 
 std::string CanonicalAddress(const std::string& address) {
-  for (const std::string_view alias : {"localhost:", "[::1]:"}) {
-    if (address.starts_with(alias)) return absl::StrCat("127.0.0.1:", address.substr(alias.size()));
-  }
-  return address;
+  const absl::StatusOr<Address> parsed = ParseAddress(address);
+  if (!parsed.ok()) return address;
+  const std::string host = CanonicalHost(parsed->host);
+  return ToString(Address{host.empty() || host == "localhost" || host == "::1" ? "127.0.0.1" : host, parsed->port});
 }
 
-bool IsWildcardHost(std::string_view host) { return host.find_first_not_of("0.:") == std::string_view::npos; }
+absl::Status CheckAddress(const std::string& address, AddressForm form) {
+  std::string stored;
+  AppendJsonString(stored, address);
+  if (!IsUtf8(address) || stored.size() > kMaxStoredAddressBytes)
+    return absl::InvalidArgumentError("an address must be valid UTF-8, and fit into 1 KiB as a JSON string");
+  if (form == AddressForm::kOpaque) return absl::OkStatus();
+  const absl::StatusOr<Address> parsed = ParseAddress(address);
+  if (!parsed.ok())
+    return absl::InvalidArgumentError(absl::StrCat("address ", stored, ": ", parsed.status().message()));
+  if (parsed->host.empty() || !IsWildcardHost(parsed->host)) return absl::OkStatus();
+  return absl::InvalidArgumentError(address + " is a wildcard address, to which other machines cannot connect");
+}
 
-absl::Status CheckMemberAddresses(const std::map<NodeId, Member>& members) {
+bool IsLoopbackAddress(const std::string& address) {
+  return !address.empty() && StaysOnThisMachine(SplitAddress(address));
+}
+
+absl::Status CheckMemberAddresses(const std::map<NodeId, Member>& members, AddressForm form) {
+  if (form == AddressForm::kOpaque) return absl::OkStatus();
   const absl::Status peers = CheckAddressesOfKind(members, &Member::peer_address);
   return peers.ok() ? CheckAddressesOfKind(members, &Member::client_address) : peers;
 }
@@ -72,6 +72,17 @@ absl::Status CheckAddressesDiffer(const std::map<NodeId, Member>& members, const
     }
   }
   return absl::OkStatus();
+}
+
+absl::Status CheckFirstMembers(const std::map<NodeId, Member>& members, AddressForm form) {
+  if (members.size() > kMaxMembers)
+    return absl::InvalidArgumentError(absl::StrCat("a cluster has at most ", kMaxMembers, " members"));
+  for (const auto& [node, member] : members) {
+    if (const absl::Status status = CheckAddress(member.peer_address, form); !status.ok())
+      return absl::InvalidArgumentError(absl::StrCat(node, ": ", status.message()));
+  }
+  const absl::Status usable = CheckMemberAddresses(members, form);
+  return usable.ok() ? CheckAddressesDiffer(members) : usable;
 }
 
 }  // namespace raftly

@@ -8,10 +8,12 @@
 #include <string>
 
 #include "absl/status/status.h"
+#include "base/json.h"
 #include "base/net/tls_files.h"
 #include "library/logging/log.h"
 #include "raft/env/thread_loop.h"
 #include "server/admin/config/options.h"
+#include "server/api/cluster/advisor.h"
 
 namespace raftly {
 
@@ -43,15 +45,19 @@ class ClusterJoiner {
   void TryJoin();
   void ScheduleRetry(Duration pause);
   // Sends the join request once. Returns OK if the cluster has accepted it, and Unavailable if a retry may succeed.
-  // Other errors are permanent.
-  absl::Status SendJoinRequest() const;
+  // Other errors are permanent. Sets `command` if there is one that may let the node join.
+  absl::Status SendJoinRequest(std::string& command) const;
+  std::string CommandIfStoredElsewhere(const JsonObject& answer) const;
 
+  const NodeId self_;
+  const Advisor advisor_;
   const ServerUrl url_;
   const std::string body_;
   const std::string token_;
   const Dependencies dependencies_;
   const Logger& log_;
   std::string last_error_;
+  bool was_accepted_ = false;
   ThreadLoop loop_{"raftly-join"};
 };
 

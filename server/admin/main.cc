@@ -137,12 +137,13 @@ GrpcErrorHandler GrpcErrorsTo(const Logger& log) {
 
 // Only a node that founds a cluster stores the addresses in its flags.
 absl::Status CheckFirstAddresses(FileSystem& files, const Options& options) {
-  if (options.join || files.Read(options.data_dir + "/identity").ok()) return absl::OkStatus();
-  absl::Status usable = CheckMemberAddresses(FirstMembers(options));
-  if (usable.ok()) usable = CheckAddressesDiffer(FirstMembers(options));
+  if (options.join || !options.restore.empty() || files.Read(options.data_dir + "/identity").ok())
+    return absl::OkStatus();
+  const absl::Status usable = CheckFirstMembers(FirstMembers(options), AddressForm::kHostAndPort);
   if (usable.ok()) return usable;
   return absl::InvalidArgumentError(absl::StrCat(
-      usable.message(), "; correct -grpc-addr or -peers, and list every node in -http-peers, including this one"));
+      usable.message(),
+      "; list each node in -peers and -http-peers, including this one, with the address at which the others reach it"));
 }
 
 // Restores a backup if the flag -restore requires it. Checks that the node may start with its data directory.
@@ -188,6 +189,7 @@ int Serve(const Options& options) {
   if (auto status = PrepareDataDirectory(*files, options, log); !status.ok()) {
     flush_log();
     Fail(status);
+    if (CureOf(status)) print_remedy(status);
     return ExitStatusFor(status);
   }
   Server server(options, log, [&](const absl::Status& why) {

@@ -241,6 +241,10 @@ std::map<NodeId, PeerReport> NodeReporter::DescribePeers(Time now, const NodeSta
                       .lagging = earlier.term == status.term && peer.match < earlier.commit,
                       .state_differs = std::find(differing.begin(), differing.end(), peer.id) != differing.end(),
                       .memory_limit = peer.memory_limit};
+    if (const auto stored = status.members->nodes.find(peer.id); stored != status.members->nodes.end()) {
+      peers[peer.id].grpc = stored->second.peer_address;
+      peers[peer.id].http = stored->second.client_address;
+    }
   }
   return peers;
 }
@@ -290,7 +294,7 @@ NodeReport NodeReporter::Report() {
       .term = status.term.value,
       .leader_id = status.leader,
       .commit_index = status.commit_index.value,
-      .lost_vote = !status.may_vote && status.members->configuration.IsVoter(options_.id),
+      .lost_vote = !status.may_vote && status.last_index && status.members->configuration.IsVoter(options_.id),
       .removed = status.removed,
       .repairing = status.repairing,
       .state_corrupt = status.state_corrupt,
@@ -317,6 +321,10 @@ NodeReport NodeReporter::Report() {
   Store(reading);
   if (status.leader.empty()) report.leaderless_ms = MsSince(leaderless_since_, now);
   report.peers = DescribePeers(now, status);
+  report.lost_directory = status.lost_directory;
+  if (follows && status.ready && status.members->nodes.contains(options_.id))
+    reached_at_ = status.members->nodes.at(options_.id).peer_address;
+  report.grpc = reached_at_.empty() ? ToString(OwnGrpcAddress(options_)) : reached_at_;
   if (!status.file_damage.empty()) file_damaged_at_ = now;
   report.files = DescribeFiles(now, status);
   report.memory_rejects_writes =

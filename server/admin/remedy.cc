@@ -2,76 +2,89 @@
 
 #include <set>
 
-#include "absl/strings/match.h"
+#include <filesystem>
 #include "absl/strings/str_cat.h"
-#include "raft/storage/member_addresses.h"
+#include "server/admin/offline/addresses.h"
 
 namespace raftly {
 namespace {
 
-std::string Quoted(const std::string& argument) {
-  const bool plain =
-      argument.find_first_not_of("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_=.,:/@%+") ==
-      std::string::npos;
-  if (plain && !argument.empty()) return argument;
-  std::string quoted = "'";
-  for (const char c : argument) quoted += c == '\'' ? "'\\''" : std::string(1, c);
-  return quoted + "'";
-}
-
-// Returns a shell command that starts this server without the flags that name its cluster, such as -peers and -join.
-// The command contains all other flags, including those from the environment and the configuration file.
-std::string StartWithoutCluster(const std::vector<FlagValue>& flags) {
+// Returns a shell command that starts this server without the flags that name other nodes, or that found a cluster. The
+// command contains all other flags, including those from the environment and the configuration file.
+std::string StartWithoutOthers(const Options& options) {
   const std::set<std::string> omitted = {"config",          "peers",   "http-peers",           "join",
                                          "join-token-file", "restore", "initial-cluster-state"};
   std::string unset;
   std::string command = "raftly-server";
-  for (const auto& [name, value, origin] : flags) {
+  const auto add = [&](const std::string& name, const std::string& value) {
+    absl::StrAppend(&command, " -", name, "=", ShellQuoted(value));
+  };
+  for (const auto& [name, value, origin] : options.flags) {
     if (!omitted.contains(name)) {
-      absl::StrAppend(&command, " -", name, "=", Quoted(value));
+      add(name, value);
     } else if (origin == VariableOf(name)) {
       absl::StrAppend(&unset, "-u ", origin, " ");
     }
   }
+  if (options.own_grpc) add("peers", absl::StrCat(options.id, "=", ToString(*options.own_grpc)));
+  if (options.has_own_http_address)
+    add("http-peers", absl::StrCat(options.id, "=", ToString(options.http_peers.at(options.id))));
+  add("initial-cluster-state", "existing");
   return unset.empty() ? command : absl::StrCat("env ", unset, command);
 }
 
 // Returns the HTTP address of another member, or a placeholder if none is known.
 std::string AnotherMember(const Options& options) {
-  const std::string scheme = options.http_tls.configured() ? "https://" : "http://";
-  if (options.join) return ToString(*options.join);
+  if (options.join) return ToString(options.join->address);
   for (const auto& [id, address] : options.http_peers) {
-    if (id != options.id) return scheme + ToString(address);
+    if (id != options.id) return ToString(address);
   }
-  return scheme + "MEMBER:PORT";
+  return absl::StrCat(kUnknownHost, ":<port>");
 }
 
-std::string ReplaceCommands(const Options& options, const std::string& start) {
-  const Address& http = options.http_peers.at(options.id);
-  Address grpc = options.grpc;
-  if (IsWildcardHost(grpc.host)) grpc.host = http.host;
-  const bool has_tokens = !options.tokens.path.empty();
-  const std::string member = AnotherMember(options);
-  return absl::StrCat("  raftly-client ", has_tokens ? "-token-file TOKEN " : "", member, " member replace ",
-                      options.id, " ", options.id, " ", ToString(grpc), " ", ToString(http), "\n  ", start, " -join ",
-                      member, has_tokens ? " -join-token-file TOKEN" : "", "\n");
+std::string RejoinCommands(const Options& options) {
+  const Advisor advisor = AdvisorOf(options);
+  const std::string other = AnotherMember(options);
+  const Cure replace = ReplaceByItself({}, options.id, FirstMembers(options).at(options.id));
+  return absl::StrCat("  ", advisor.CommandFor(replace, {{"", {.client_address = other}}}), "\n  ",
+                      StartWithoutOthers(options), " -join ",
+                      ShellQuoted((advisor.https ? "https://" : "http://") + other),
+                      advisor.needs_token ? " -join-token-file '<token-file>'" : "", "\n");
+}
+
+// The operator may run a command in another directory than the server.
+std::string Absolute(const std::string& path) {
+  std::error_code ignored;
+  return path.empty() ? path : std::filesystem::absolute(path, ignored).string();
 }
 
 }  // namespace
 
+Advisor AdvisorOf(const Options& options) {
+  std::map<NodeId, Member> given = FirstMembers(options);
+  // A node that has joined may know no host of its own, and derives "localhost".
+  if (IsWildcardHost(options.grpc.host) && !options.own_grpc && !options.has_own_http_address)
+    given[options.id].peer_address.clear();
+  if (IsWildcardHost(options.http.host) && !options.has_own_http_address) given[options.id].client_address.clear();
+  return {.given = std::move(given),
+          .data_dir = Absolute(options.data_dir),
+          .https = options.http_tls.configured(),
+          .ca_file = Absolute(options.tls.ca_certificates.path),
+          .needs_token = !options.tokens.path.empty()};
+}
+
 std::string RemedyFor(const absl::Status& why, const Options& options) {
+  if (const std::optional<Cure> cure = CureOf(why))
+    return cure->kind == Cure::Kind::kRejoin ? RejoinCommands(options)
+                                             : absl::StrCat("  ", StartWithoutOthers(options), "\n");
   if (!absl::IsDataLoss(why)) return {};
-  const std::string start = StartWithoutCluster(options.flags);
-  const std::string restore = absl::StrCat("  ", start, " -restore BACKUP\n");
-  std::string text = absl::StrCat("Move the damaged data away:\n  mv ", Quoted(options.data_dir), " ",
-                                  Quoted(options.data_dir + ".damaged"), "\n");
   // We cannot tell whether the cluster has other members, so give advice for both cases. Even a node that was started
   // without -peers and -join may have peers, because a restart does not need these flags.
   return absl::StrCat(
-      text, "Then, if there are other members and a majority of the voters is running,\nreplace this one:\n",
-      ReplaceCommands(options, start),
-      "If the majority is lost but another node has intact data, run\n-recover DIR -new-cluster on that node.\n",
-      "Otherwise start a new cluster from the latest backup, which the other nodes can\n-join:\n", restore);
+      "If there are other members and a majority of the voters is running, move the\n"
+      "damaged data away, and replace this member:\n  mv ",
+      ShellQuoted(options.data_dir), " ", ShellQuoted(options.data_dir + ".damaged"), "\n", RejoinCommands(options),
+      "Otherwise see docs/operations/recovery.md#a-lost-majority\n");
 }
 
 }  // namespace raftly

@@ -1,15 +1,18 @@
-// Tells the operator how to repair a node that cannot start, or has stopped, because its data is corrupt or lost.
+// Tells the operator how to repair a node that cannot start, or has stopped, because of its data directory.
 #pragma once
 
 #include <string>
 
 #include "absl/status/status.h"
 #include "server/admin/config/options.h"
+#include "server/api/cluster/advisor.h"
 
 namespace raftly {
 
-// Returns instructions that tell the operator how to recover from the error `why`, or "" if `why` is not DataLoss.
-// The instructions include shell commands, in which the operator must fill in placeholders such as BACKUP.
+Advisor AdvisorOf(const Options& options);
+
+// Returns the lines that follow the error `why`, or "" if it is neither DataLoss nor has a Cure. The indented ones are
+// shell commands, in which the operator must fill in placeholders such as <token-file>.
 std::string RemedyFor(const absl::Status& why, const Options& options);
 
 }  // namespace raftly

@@ -24,7 +24,8 @@ NodeOptions NodeOptionsOf(const Options& options) {
 KvReplicaConfig ReplicaConfig(const Options& options) {
   NodeConfig node = MakeNodeConfig(NodeOptionsOf(options));
   // The server's members have HTTP addresses too.
-  if (!options.join) node.first_members = FirstMembers(options);
+  if (!options.join && options.restore.empty()) node.first_members = FirstMembers(options);
+  node.restored_node_refuses_peers = true;
   node.cluster_exists = options.cluster_exists;
   node.core.protections.pre_vote = options.pre_vote;
   node.limits.memory_bytes = Mebibytes(options.memory_limit_mib);

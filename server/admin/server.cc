@@ -15,6 +15,7 @@
 #include "server/admin/config/credentials.h"
 #include "server/admin/node_environment.h"
 #include "server/admin/node_reporter.h"
+#include "server/admin/remedy.h"
 #include "server/admin/replica_config.h"
 #include "server/admin/telemetry.h"
 #include "server/api/api.h"
@@ -55,7 +56,8 @@ ApiConfig ApiConfigOf(const Options& options, const Credentials& credentials) {
                    .hosts = AllowedHosts(DefaultAllowedHosts(options), options.allowed_hosts),
                    .chaos = options.chaos,
                    .tls = [&credentials] { return credentials.peer_http_tls(); },
-                   .new_unique_id = NewUniqueId};
+                   .new_unique_id = NewUniqueId,
+                   .advisor = AdvisorOf(options)};
   for (const auto& [id, address] : options.peers) config.others.push_back(id);
   return config;
 }
@@ -101,6 +103,7 @@ class Server::Impl {
     if (auto status = ReadJoinToken(); !status.ok()) return status;
     // Bind the HTTP port first, so that a server started twice by mistake fails before it touches the data directory.
     if (auto status = http_.Bind(); !status.ok()) return status;
+    LogListening(log_, "clients", options_.http, {http_.bound_address()});
     if (auto status = replica_.Start(); !status.ok()) return status;
     api_.Start();
     AwaitLeader();
@@ -197,11 +200,7 @@ class Server::Impl {
             .has_joined_before = [this] { return status().members->nodes.contains(options_.id); },
             .introduce = [this](std::set<NodeId> members) { replica_.node().IntroduceMembers(std::move(members)); },
             .tls = credentials_.peer_http_tls(),
-            .on_rejected =
-                [this](const absl::Status& why) {
-                  log_.Error("cannot join the cluster", {{"reason", std::string(why.message())}});
-                  fatal_.OnEvent(FatalError{why});
-                }},
+            .on_rejected = [this](const absl::Status& why) { fatal_.OnEvent(FatalError{why}); }},
         log_);
   }
 

@@ -3,9 +3,17 @@
 #include <chrono>
 
 #include "absl/strings/str_cat.h"
+#include "server/admin/remedy.h"
 
 namespace raftly {
 namespace {
+
+NodeLogger::Advice AdviceOf(const Options& options) {
+  const Advisor advisor = AdvisorOf(options);
+  return {options.id, advisor.given, [advisor](const Cure& cure, const Members& members) {
+            return LogField("command", advisor.CommandFor(cure, members.nodes));
+          }};
+}
 
 void WriteAccessLog(const Logger& log, const CompletedRequest& served) {
   if (!log.IsEnabled(LogLevel::kDebug)) return;
@@ -44,13 +52,11 @@ Telemetry::Telemetry(const Options& options, const Logger& log, const NodeEnviro
                 .watchers = [&replica] { return replica.watch_hub().watchers(); },
                 .log_lines_dropped = [&log] { return log.dropped(); },
                 .health = [&api] { return api.health(); }}),
-      node_logger_(log),
-      address_warner_(options, log) {
+      node_logger_(log, AdviceOf(options)) {
   replica.AddObserver(metrics_.node());
   replica.AddObserver(metrics_.snapshots());
   replica.AddObserver(metrics_.integrity());
   replica.AddObserver(node_logger_);
-  replica.AddObserver(address_warner_);
   api.router().AddPriority("GET", "/metrics", [this](const HttpRequest&) {
     return HttpResponse{.body = metrics_.Render(), .content_type = std::string(Metrics::kContentType)};
   });

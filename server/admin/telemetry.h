@@ -9,7 +9,6 @@
 #include "server/admin/config/options.h"
 #include "server/admin/metrics/metrics.h"
 #include "server/admin/node_environment.h"
-#include "server/admin/offline/addresses.h"
 #include "server/api/access/request_filter.h"
 #include "server/api/api.h"
 #include "server/kv/kv_replica.h"
@@ -34,7 +33,6 @@ class Telemetry {
   const Logger& log_;
   Metrics metrics_;
   NodeLogger node_logger_;
-  AddressWarner address_warner_;
 };
 
 }  // namespace raftly

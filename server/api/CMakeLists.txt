@@ -18,6 +18,7 @@ add_library(raftly_api STATIC
   cluster/member_addresses.cc cluster/peer_client.cc cluster_api.cc chaos/cluster_chaos_api.cc config_api.cc event_api.cc events/cluster_changes.cc
   events/cluster_watcher.cc events/event_log.cc kv/kv_api.cc kv/kv_request.cc leader_api.cc log_api.cc members_api.cc
   kv/lease_request.cc node_operations.cc kv/preconditions.cc snapshot_api.cc status_api.cc kv/watch_api.cc health_api.cc chaos/injected_faults.cc
-  health/assessment.cc health/cluster_problems.cc health/health.cc health/health_monitor.cc health/local_problems.cc health/node_report.cc health/recent_history.cc)
+  health/assessment.cc health/cluster_problems.cc health/health.cc health/health_monitor.cc health/local_problems.cc health/node_report.cc health/recent_history.cc
+  cluster/advisor.cc health/member_problems.cc)
 target_link_libraries(raftly_api PUBLIC raftly_web raftly_http_client raftly_kv raftly_transport
                                  PRIVATE raftly_json absl::str_format absl::strings Threads::Threads)

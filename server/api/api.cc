@@ -14,6 +14,15 @@
 #include "server/api/status_api.h"
 
 namespace raftly {
+namespace {
+
+// Operators choose an election timeout of at least ten round trips (docs/operations/networks.md).
+std::chrono::milliseconds LongestRoundTrip(const Timings& timings) {
+  return std::chrono::ceil<std::chrono::milliseconds>(
+      std::min<Duration>(timings.election_timeout / 10, std::chrono::seconds(1)));
+}
+
+}  // namespace
 
 Api::Api(ApiConfig config, KvReplica& replica, const Environment& environment, NetworkRules& rules,
          const NetworkProxy& network)
@@ -21,10 +30,11 @@ Api::Api(ApiConfig config, KvReplica& replica, const Environment& environment, N
       node_(replica, environment, config.data_dir),
       member_addresses_(config.self, config.others, config.http_addresses),
       peers_([this](const NodeId& node) { return member_addresses_.HttpAddressOf(node); }, config.tls,
-             [this] { return node_.status().cluster_id; }),
+             [this] { return node_.status().cluster_id; }, LongestRoundTrip(config.timings)),
       fan_out_(
           config.self, [this] { return member_addresses_.nodes(); },
-          [this](const HttpRequest& request) { return router_.HandleLocally(request); }, peers_),
+          [this](const HttpRequest& request) { return router_.HandleLocally(request); }, peers_,
+          LongestRoundTrip(config.timings)),
       leader_proxy_(config.self, peers_, replica.leaders()),
       events_(absl::StrCat(absl::Hex(WallClockMs()))),
       watcher_(fan_out_, events_),
@@ -41,7 +51,8 @@ Api::Api(ApiConfig config, KvReplica& replica, const Environment& environment, N
                       events_.SetLatestState(
                           Topic::kHealth,
                           {.type = "health", .timestamp_ms = health.timestamp_ms, .data = ToJson(health)});
-                    }}),
+                    },
+                .advisor = config.advisor}),
       kv_api_(replica.service(),
               [this](const HttpRequest& request, HttpResponse rejection) {
                 return request_filter_.LimitRejections(request, std::move(rejection));
@@ -60,11 +71,11 @@ Api::Api(ApiConfig config, KvReplica& replica, const Environment& environment, N
                      .take_snapshot = [this] { return node_.TakeSnapshot(); },
                      .read_snapshot = [this](Index index, uint64_t offset,
                                              uint64_t size) { return node_.ReadSnapshot(index, offset, size); }}),
-      members_api_(
-          {.leader_proxy = leader_proxy_,
-           .version = config.version,
-           .status = [this] { return node_.status(); },
-           .change = [this](RaftNode::MembersChange change) { return node_.ChangeMembers(std::move(change)); }}),
+      members_api_({.leader_proxy = leader_proxy_,
+                    .version = config.version,
+                    .status = [this] { return node_.status(); },
+                    .change = [this](RaftNode::MembersChange change) { return node_.ChangeMembers(std::move(change)); },
+                    .advisor = config.advisor}),
       config_api_(
           config.self, config.timings, [this](Timings timings) { replica_.node().SetTimings(timings); }, fan_out_),
       access_(

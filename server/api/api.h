@@ -56,6 +56,7 @@ struct ApiConfig {
   std::function<std::string()> peer_port_error = {};
   // Returns this node's report for the health assessment. Must be thread-safe.
   std::function<NodeReport()> own_report = {};
+  Advisor advisor = {};
 };
 
 class Api {

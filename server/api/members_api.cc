@@ -10,13 +10,13 @@
 #include "base/clock.h"
 #include "base/json.h"
 #include "base/json_fields.h"
+#include "base/net/address.h"
 #include "raft/membership/membership_steps.h"
 #include "raft/node/change_checks.h"
 #include "raft/state/errors.h"
 #include "raft/storage/identity.h"
 #include "raft/storage/member_addresses.h"
 #include "raft/storage/node_id.h"
-#include "server/http/address.h"
 #include "server/http/url.h"
 
 namespace raftly {
@@ -24,7 +24,6 @@ namespace {
 
 constexpr std::string_view kBase = "/api/cluster/members";
 constexpr std::string_view kMemberRoute = "/api/cluster/members/{id}";
-constexpr size_t kMaxAddressLength = 262;  // enough for a host name of 255 bytes (RFC 1035), a colon and a port
 
 // ---- Responses ------------------------------------------------------------------------------------------------------
 
@@ -87,7 +86,6 @@ std::string ReadAddress(const JsonObject& body, std::string_view name, const Htt
   const auto text = body.Get<std::string>(name);
   auto address = ParseAddress(text);
   body.Fail(name, address.status());
-  if (text.size() > kMaxAddressLength) body.Fail(name, absl::StrCat("must have at most ", kMaxAddressLength, " bytes"));
   if (!address.ok()) return {};
   if (IsWildcardHost(address->host)) address->host = request.client == nullptr ? "localhost" : request.client->address;
   return ToString(*address);
@@ -130,7 +128,7 @@ absl::StatusOr<NodeId> MemberInPath(const HttpRequest& request) {
 
 // ---- Errors ---------------------------------------------------------------------------------------------------------
 
-HttpResponse MembershipError(const absl::Status& status) {
+HttpResponse MembershipError(const absl::Status& status, const std::string& command = {}) {
   const auto code = [&] {
     switch (status.code()) {
       case absl::StatusCode::kInvalidArgument:
@@ -149,7 +147,8 @@ HttpResponse MembershipError(const absl::Status& status) {
         return 504;
     }
   };
-  return ErrorResponse(code(), std::string(status.message()));
+  return {.status = code(),
+          .body = JsonFields().Text("error", std::string(status.message())).TextIfAny("command", command).Close()};
 }
 
 }  // namespace
@@ -221,18 +220,24 @@ HttpResponse MembersApi::Remove(const HttpRequest& request) const {
 
 HttpResponse MembersApi::Change(const HttpRequest& request,
                                 const std::function<absl::StatusOr<Members>(const Members&)>& change) const {
-  const Time asked_at = SteadyNow();
-  return dependencies_.leader_proxy.Run(request, [&]() -> std::optional<HttpResponse> {
-    const auto done = dependencies_.change([this, asked_at, &change](const Members& now) -> absl::StatusOr<Members> {
-      return CheckChange(now, change(now), dependencies_.status(), asked_at);
+  const ChangeArrival arrival{SteadyNow(), dependencies_.status().commit_index};
+  absl::Status last_error;
+  HttpResponse response = dependencies_.leader_proxy.Run(request, [&]() -> std::optional<HttpResponse> {
+    const auto done = dependencies_.change([this, arrival, &change](const Members& now) -> absl::StatusOr<Members> {
+      return CheckChange(now, change(now), dependencies_.status(), arrival, AddressForm::kHostAndPort);
     });
+    last_error = done.status();
     // This node has lost leadership, or cannot make the change yet. Returning nullopt makes
     // LeaderProxy retry.
     if (IsSecondCluster(done.status())) return ErrorResponse(503, std::string(done.status().message()));
-    if (absl::IsFailedPrecondition(done.status()) || absl::IsAborted(done.status())) return std::nullopt;
-    if (!done.ok()) return MembershipError(done.status());
-    return Describe(dependencies_.status(), dependencies_.version);
+    if (absl::IsFailedPrecondition(done.status()) || absl::IsAborted(done.status()) || AwaitsVoters(done.status()))
+      return std::nullopt;
+    const NodeStatus status = dependencies_.status();
+    if (done.ok()) return Describe(status, dependencies_.version);
+    const std::optional<Cure> cure = CureOf(done.status());
+    return MembershipError(done.status(), cure ? dependencies_.advisor.CommandFor(*cure, status.members->nodes) : "");
   });
+  return response.status == 503 && AwaitsVoters(last_error) ? MembershipError(last_error) : std::move(response);
 }
 
 }  // namespace raftly

@@ -1796,7 +1796,7 @@ components:
           schema: { $ref: '#/components/schemas/Error' }
     NoMajority:
       description: |
-        A majority of the future voters does not respond, so the cluster could not commit anything
+        A majority of the future voters does not respond or lacks entries, so the cluster could not commit anything
       content:
         application/json:
           schema: { $ref: '#/components/schemas/Error' }
@@ -1894,6 +1894,7 @@ components:
       required: [error]
       properties:
         error: { type: string, minLength: 1 }
+        command: { type: string, description: 'only for a refused change of the members: a shell command that removes the cause' }
         unknown_path:
           type: boolean
           description: Only in a 404 for a path that the server does not know. It says nothing about a key or a lease.
@@ -2248,7 +2249,7 @@ components:
       type: object
       additionalProperties: false
       required: [state, summary, assessed_by, timestamp, leader_id, term, voters, voters_available, failures_tolerated,
-        problems, nodes, clients]
+        problems, nodes, clients, cluster_id]
       properties:
         state:
           type: string
@@ -2256,6 +2257,7 @@ components:
           description: '`degraded`: there are warnings, but no critical problem'
         summary: { type: string, description: 'one sentence for people' }
         assessed_by: { $ref: '#/components/schemas/NodeId' }
+        cluster_id: { type: string, description: 'empty if the node does not know it yet' }
         timestamp: { $ref: '#/components/schemas/Timestamp' }
         leader_id: { type: string, description: 'empty if there is no leader' }
         term: { $ref: '#/components/schemas/Count' }
@@ -2283,6 +2285,7 @@ components:
         title: { type: string }
         evidence: { type: string }
         action: { type: string, description: 'what to do' }
+        command: { type: string, description: 'a shell command that cures the problem; absent if there is none' }
         docs: { type: string, description: 'path of a page in the repository' }
     MemberHealth:
       type: object
@@ -2318,7 +2321,7 @@ components:
         faults_end_in_ms, requests_last_minute, watchers, leases, failed_requests, answered_requests, failing_seconds,
         last_failure_status, leader_unreachable_ms, disk_free_inodes, disk_inodes, memory_rejects_writes, storage_error,
         file_damage, file_damage_repaired, settings_error, open_descriptors, descriptor_limit, resident_memory_bytes,
-        usable_memory_bytes, peers]
+        usable_memory_bytes, lost_directory, grpc, peers]
       properties:
         node: { $ref: '#/components/schemas/NodeId' }
         version: { type: string }
@@ -2376,6 +2379,8 @@ components:
         descriptor_limit: { type: integer, minimum: 0, description: '0 if unknown or unlimited' }
         resident_memory_bytes: { $ref: '#/components/schemas/Count' }
         usable_memory_bytes: { type: integer, minimum: 0, description: 'of the machine, or of the control group' }
+        lost_directory: { type: boolean, description: 'the node is empty, and peers address it as an older data directory' }
+        grpc: { type: string, description: 'where a leader has last reached this process, or else the address from its flags' }
         peers:
           type: array
           items: { $ref: '#/components/schemas/PeerReport' }
@@ -2393,7 +2398,7 @@ components:
     PeerReport:
       type: object
       additionalProperties: false
-      required: [id, match_index, responding, silent_ms, lagging, state_differs, memory_limit_bytes]
+      required: [id, match_index, responding, silent_ms, lagging, state_differs, memory_limit_bytes, grpc, http]
       properties:
         memory_limit_bytes: { $ref: '#/components/schemas/Count' }
         id: { $ref: '#/components/schemas/NodeId' }
@@ -2402,6 +2407,8 @@ components:
         silent_ms: { $ref: '#/components/schemas/Count' }
         lagging: { type: boolean, description: 'the peer lacks an entry that was committed 5 s ago' }
         state_differs: { type: boolean }
+        grpc: { type: string, description: 'the stored address' }
+        http: { type: string, description: 'the stored address' }
     NodeHistory:
       type: object
       additionalProperties: false

@@ -358,6 +358,7 @@ class Runner {
     if (!endpoints.ok()) return endpoints.status();
     const auto answer = (*endpoints)->Send(MembersRequest(command_), client::Clock::now() + command_.deadline);
     if (!answer.ok()) return answer.status();
+    cure_ = JsonDocument(answer->body).object().Get<std::string>("command", "");
     // Here, HTTP 412 means that the cluster refused the command. client::Rejected() would misreport it as a version
     // conflict on a key.
     if (answer->status == 412) return absl::FailedPreconditionError(client::Describe(*answer));
@@ -420,7 +421,7 @@ class Runner {
     const std::string key = client::IdempotencyKeyOf(status);
     if (command_.json) {
       JsonFields json;
-      json.Text("error", message);
+      json.Text("error", message).TextIfAny("command", cure_);
       if (version) json.Number("version", *version);
       if (code == ExitCode::kUnknown) json.TextIfAny("idempotency_key", key);
       std::fprintf(err_, "%s\n", json.Close().c_str());
@@ -438,6 +439,7 @@ class Runner {
       absl::StrAppend(&message, " (the outcome is unknown; check it with \"", check, "\")");
     }
     PrintMessages(err_, "raftly-client: " + message + "\n");
+    if (!cure_.empty()) std::fprintf(err_, "  %s\n", cure_.c_str());
     return code;
   }
 
@@ -445,6 +447,7 @@ class Runner {
   std::FILE* const out_;
   std::FILE* const err_;
   ExitCode code_ = ExitCode::kDone;
+  std::string cure_;  // the command that the server has proposed with its error
 };
 
 }  // namespace

@@ -18,6 +18,7 @@
 #include "server/http/client/http_client.h"
 #include "server/http/client/httplib_versions.h"
 #include "server/http/client/sigpipe_blocker.h"
+#include "server/http/server_url.h"
 
 namespace raftly::client {
 namespace {
@@ -99,20 +100,15 @@ bool IsUntrustedCertificate(httplib::Error error) {
 }
 
 absl::StatusOr<Endpoint> ParseEndpoint(std::string_view text) {
-  constexpr std::string_view kScheme = "http://";
-  constexpr std::string_view kSecureScheme = "https://";
-  Endpoint endpoint;
-  if (text.substr(0, kSecureScheme.size()) == kSecureScheme) {
-    endpoint.tls = true;
-    text.remove_prefix(kSecureScheme.size());
-  } else if (text.substr(0, kScheme.size()) == kScheme) {
-    text.remove_prefix(kScheme.size());
+  if (text.find("://") == text.npos) {
+    auto address = ParseAddress(text.substr(0, text.size() - text.ends_with('/')));
+    if (!address.ok()) return address.status();
+    return Endpoint{.address = *std::move(address)};
   }
-  if (!text.empty() && text.back() == '/') text.remove_suffix(1);
-  auto address = ParseAddress(text);
-  if (!address.ok()) return address.status();
-  endpoint.address = *std::move(address);
-  return endpoint;
+  const auto url = ParseServerUrl(text);
+  if (!url.ok()) return url.status();
+  if (url->path != "/") return absl::InvalidArgumentError("want http://host:port, without a path");
+  return Endpoint{url->address, url->secure};
 }
 
 absl::Status CheckSafeForToken(const Endpoint& endpoint, const std::string& override_option) {

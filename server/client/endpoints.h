@@ -21,9 +21,9 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "base/mutex.h"
+#include "base/net/address.h"
 #include "base/net/tls_files.h"
 #include "server/client/fork.h"
-#include "server/http/address.h"
 
 namespace httplib {
 class Client;
@@ -50,7 +50,8 @@ struct Endpoint {
   bool tls = false;
 };
 
-// Parses "host:port", ":port", "http://host:port" or "https://host:port", with an optional '/' at the end.
+// Parses "host:port", ":port", "http://host:port" or "https://host:port", with an optional '/' at the end. A URL
+// without a port has that of its scheme.
 absl::StatusOr<Endpoint> ParseEndpoint(std::string_view text);
 // Returns InvalidArgument if an access token would cross the network unencrypted on its way to `endpoint`.
 // `override_option` names the option that disables this check, for use in the error message.

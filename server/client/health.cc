@@ -6,8 +6,10 @@
 #include <utility>
 #include <vector>
 
+#include <map>
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "base/json.h"
 #include "base/terminal.h"
 #include "server/client/responses.h"
@@ -29,9 +31,12 @@ std::string UtcTime(int64_t unix_ms) {
 
 std::string ProblemText(const JsonObject& problem) {
   const auto text = [&](std::string_view name) { return problem.Get<std::string>(name); };
+  // A command stays on one line, so that it can be copied.
+  const auto command = problem.Find<std::string>("command");
   return absl::StrCat("\n", Wrapped(text("severity") + ": ", text("title"), 2), Wrapped("  ", text("evidence")),
                       Wrapped("  Since:  ", UtcTime(problem.Get<int64_t>("since"))),
-                      Wrapped("  Action: ", text("action")), Wrapped("  See:    ", text("docs")));
+                      Wrapped("  Action: ", text("action")), command ? "  Run:    " + *command + "\n" : "",
+                      Wrapped("  See:    ", text("docs")));
 }
 
 std::string NodeTable(const std::vector<JsonObject>& nodes, const std::string& leader) {
@@ -61,14 +66,20 @@ absl::StatusOr<HealthOutput> FormatHealth(const std::string& json) {
   JsonDocument document(json);
   const JsonObject health = document.object();
   const auto state = health.Get<std::string>("state"), leader = health.Get<std::string>("leader_id");
-  HealthOutput output{.json = json, .accepts_writes = health.Get<int>("failures_tolerated") >= 0};
+  HealthOutput output{.json = json,
+                      .accepts_writes = health.Get<int>("failures_tolerated") >= 0,
+                      .cluster_id = health.Get<std::string>("cluster_id", ""),
+                      .assessed_by = health.Get<std::string>("assessed_by")};
   if (state != "healthy") output.code = state == "degraded" ? ExitCode::kDegraded : ExitCode::kCritical;
   output.text = Wrapped(absl::AsciiStrToUpper(state) + ": ", health.Get<std::string>("summary"), 0);
-  output.text += Wrapped(
-      "", absl::StrCat(health.Get<int>("voters_available"), " of ", health.Get<int>("voters"), " voters available, ",
-                       leader.empty() ? "no leader" : "leader " + leader, ", term ", health.Get<uint64_t>("term"),
-                       ", as seen by ", health.Get<std::string>("assessed_by"), "."));
-  for (const JsonObject& problem : health.Get<std::vector<JsonObject>>("problems")) output.text += ProblemText(problem);
+  output.text +=
+      Wrapped("", absl::StrCat(health.Get<int>("voters_available"), " of ", health.Get<int>("voters"),
+                               " voters available, ", leader.empty() ? "no leader" : "leader " + leader, ", term ",
+                               health.Get<uint64_t>("term"), ", as seen by ", output.assessed_by, "."));
+  for (const JsonObject& problem : health.Get<std::vector<JsonObject>>("problems")) {
+    output.text += ProblemText(problem);
+    output.has_command |= problem.Has("command");
+  }
   const auto nodes = health.Get<std::vector<JsonObject>>("nodes");
   if (!nodes.empty()) absl::StrAppend(&output.text, "\n", NodeTable(nodes, leader));
   absl::StripTrailingAsciiWhitespace(&output.text);
@@ -78,14 +89,19 @@ absl::StatusOr<HealthOutput> FormatHealth(const std::string& json) {
 
 absl::StatusOr<HealthOutput> FetchHealth(client::Endpoints& endpoints, client::Clock::duration deadline) {
   const auto short_timeout = std::min<client::Clock::duration>(deadline, kNextAddressAfter);
+  const auto worth = [](const HealthOutput& one) { return std::pair(one.accepts_writes, one.has_command); };
   absl::StatusOr<HealthOutput> best;
+  std::map<std::string, std::string> node_of_cluster;
   for (size_t index = 0; index < endpoints.size(); ++index) {
     const bool last_hope = index + 1 == endpoints.size() && !best.ok();
     auto output = AskForHealth(endpoints, index, last_hope ? deadline : short_timeout);
-    if (output.ok() && output->accepts_writes) return output;
-    if (!best.ok()) best = std::move(output);
+    if (output.ok() && !output->cluster_id.empty()) node_of_cluster.emplace(output->cluster_id, output->assessed_by);
+    if (!best.ok() || (output.ok() && worth(*output) > worth(*best))) best = std::move(output);
   }
-  return best;
+  if (node_of_cluster.size() < 2) return best;
+  return absl::FailedPreconditionError(absl::StrCat(
+      "the nodes belong to different clusters (", absl::StrJoin(node_of_cluster, ", ", absl::PairFormatter(" on ")),
+      "); keep one cluster, and let the other nodes join it: see docs/operations/recovery.md#several-clusters"));
 }
 
 }  // namespace raftly

@@ -11,16 +11,20 @@ namespace raftly {
 
 struct HealthOutput {
   std::string json;  // the response to GET /api/cluster/health
-  std::string text;  // lines of at most 80 columns, without a newline at the end
+  std::string text;  // lines of at most 80 columns, except for commands, without a newline at the end
   ExitCode code = ExitCode::kDone;
   bool accepts_writes = false;
+  bool has_command = false;
+  std::string cluster_id = {};
+  std::string assessed_by = {};
 };
 
 // Formats a response to GET /api/cluster/health. Returns InvalidArgument if a field is missing or invalid.
 absl::StatusOr<HealthOutput> FormatHealth(const std::string& json);
 
-// Asks one node after another, and returns the first assessment according to which the cluster accepts writes. A node
-// that is cut off cannot see the rest of the cluster, so its assessment is returned only if there is no better one.
+// Asks every node, and returns the most useful assessment. A node that is cut off cannot see that the cluster accepts
+// writes, and only a node that has moved may know the command for that. Returns FailedPrecondition if the nodes belong
+// to different clusters.
 absl::StatusOr<HealthOutput> FetchHealth(client::Endpoints& endpoints, client::Clock::duration deadline);
 
 }  // namespace raftly

@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "absl/status/statusor.h"
-#include "server/http/address.h"
+#include "base/net/address.h"
 
 namespace raftly {
 

@@ -7,6 +7,8 @@ target_compile_definitions(test_cluster PRIVATE RAFTLY_BIN_DIR="${CMAKE_RUNTIME_
 raftly_test(cluster_test SOURCES api_test.cc conditions_test.cc flags_test.cc leadership_transfer_test.cc isolation_test.cc resources_test.cc non_member_test.cc watch_test.cc support/event_stream.cc
             LIBS test_cluster nlohmann_json::nlohmann_json)
 raftly_python_test(addresses_test.py)
+raftly_python_test(advice_test.py)
+raftly_python_test(life_test.py)
 raftly_python_test(foreign_response_test.py)
 raftly_test(cluster_start_test SOURCES make_cluster_test.cc programs_test.cc terminal_test.cc LIBS test_cluster)
 add_dependencies(cluster_start_test raftly-server raftly-client raftly-lab raftly-sim raftly-scenarios raftly-load)

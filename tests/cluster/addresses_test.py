@@ -1,121 +1,74 @@
-"""Tests the addresses of members. Loopback would hide a wrong one, so each node runs in its own network namespace."""
+"""Tests mistakes with the addresses of members, and the ways in which a second cluster could begin."""
 
-import http.client
-import json
 import os
-import pathlib
 import subprocess
-import sys
-import tempfile
-import unittest
 
-from support import eventually, main, program, run
+from machines import Machines, addresses, main, peer_flags, request, right_addresses, writes
+from support import eventually, program, run
 
-INSIDE = "TEST_HAS_OWN_NETWORK"
-UNSHARE = ["unshare", "--net"] + (["--map-root-user"] if os.geteuid() else [])
-BRIDGE = "ip link set lo up; ip link add br0 type bridge; ip addr add 10.0.0.254/24 dev br0; ip link set br0 up"
 PEERS = {i: "-peers=" + ",".join(f"node{j}=10.0.0.{j}:7001" for j in (1, 2, 3) if j != i) for i in (1, 2, 3)}
-HTTP_PEERS = "-http-peers=" + ",".join(f"node{i}=10.0.0.{i}:8001" for i in (1, 2, 3))
+USUAL = peer_flags(right_addresses(1, 2, 3))
+HTTP_PEERS = USUAL[1]
 
 
-def request(machine, method, path, body=None):
-    """Returns the status and the decoded body, or (None, {}) if the node does not answer."""
-    connection = http.client.HTTPConnection(f"10.0.0.{machine}", 8001, timeout=20)
-    try:
-        connection.request(method, path, body and json.dumps(body))
-        response = connection.getresponse()
-        return response.status, json.loads(response.read())
-    except (OSError, http.client.HTTPException):
-        return None, {}
-    finally:
-        connection.close()
+class Addresses(Machines):
+    def test_name_that_leads_to_loopback_causes_a_warning(self):
+        for i, host in enumerate(["myself", "localhost", "machine3"], 1):
+            self.start(i, host=host)
+            self.wait_for(lambda: "serving" in self.log(i))
+        self.assertRegex(self.log(1), "leads to loopback.* for=peers .*address=127.0.1.1:7001")
+        self.assertRegex(self.log(1), "leads to loopback.* for=clients .*address=127.0.1.1:8001")
+        self.assertNotIn("leads to loopback", self.log(2) + self.log(3))
+        self.assertIn("address=10.0.0.3:7001", self.log(3))
 
+    def test_more_than_100_first_members_are_refused(self):
+        self.start(1, *peer_flags(right_addresses(*range(1, 102))))
+        self.wait_for(lambda: "at most 100 members" in self.log(1))
 
-def writes(machine):
-    return request(machine, "PUT", "/keys/k", {"value": "v"})[0] == 200
-
-
-def addresses(machine):
-    members = request(machine, "GET", "/api/cluster/members")[1].get("members", [])
-    return {member["id"]: (member["grpc"], member["http"]) for member in members}
-
-
-def right_addresses(*machines):
-    return {f"node{i}": (f"10.0.0.{i}:7001", f"10.0.0.{i}:8001") for i in machines}
-
-
-@unittest.skipUnless(INSIDE in os.environ, "this user cannot create network namespaces, or the program ip is missing")
-class Addresses(unittest.TestCase):
-    def setUp(self):
-        self.directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        self.machines = {i: self.add_machine(i) for i in (1, 2, 3)}
-
-    def add_machine(self, i):
-        """Returns the words that run a command on the machine 10.0.0.`i`."""
-        holder = self.spawn(["unshare", "--net", "sh", "-c", "echo; exec cat"], stdin=subprocess.PIPE,
-                            stdout=subprocess.PIPE)
-        holder.stdout.readline()
-        there = ["nsenter", f"--target={holder.pid}", "--net"]
-        run("sh", "-ec", f"ip link add v{i} master br0 up type veth peer name eth0 netns {holder.pid}")
-        self.addCleanup(run, "ip", "link", "delete", f"v{i}")
-        run(*there, "sh", "-ec", f"ip link set lo up; ip link set eth0 address 02:00:00:00:00:0{i} up; "
-            f"ip addr add 10.0.0.{i}/24 dev eth0")
-        return there
-
-    def spawn(self, command, **options):
-        process = self.enterContext(subprocess.Popen(command, **options))
-        self.addCleanup(process.kill)
-        return process
-
-    def start(self, i, *flags, host="0.0.0.0"):
-        command = [program("raftly-server"), f"-id=node{i}", f"-data-dir={self.directory}/{i}", "-election-timeout=1000",
-                   f"-grpc-addr={host}:7001", f"-http-addr={host}:8001", *flags]
-        with open(self.directory / f"{i}.log", "a") as log:
-            return self.spawn(self.machines[i] + command, stderr=log)
-
-    def start_cluster(self, *flags):
-        nodes = [self.start(i, PEERS[i], HTTP_PEERS, *flags) for i in (1, 2, 3)]
-        for i in (1, 2, 3):
-            self.assertTrue(eventually(lambda: writes(i)), self.log(i))
-        return nodes
-
-    def log(self, i):
-        return (self.directory / f"{i}.log").read_text()
-
-    def test_wildcard_is_not_stored(self):
+    def test_empty_nodes_found_no_cluster_until_all_nodes_have_stopped(self):
         self.start_cluster()
-        self.assertEqual(addresses(1), right_addresses(1, 2, 3))
+        for i in (2, 3):
+            self.wipe(i)
+            self.start(i, *USUAL)
+            self.wait_for(lambda: "has a new data directory" in self.log(i))
+        self.assertEqual(request(2, "GET", "/keys/k")[0], 503)
+        self.assertIn("stop all nodes first", self.log(2))
+        self.assertNotIn("'command'", str(request(1, "GET", "/api/cluster/health")))
+        self.stop(2, 3)
+        self.wipe(1)
+        self.start_cluster()
 
-    def test_restore_stores_no_wildcard(self):
-        backup = self.directory / "backup"
-        first = self.start(1)
-        self.assertTrue(eventually(lambda: writes(1)))
-        run(program("raftly-client"), "10.0.0.1:8001", "backup", backup)
-        first.kill()
-        self.start(2, f"-restore={backup}", "-http-peers=node2=10.0.0.2:8001")
-        self.assertTrue(eventually(lambda: writes(2)), self.log(2))
-        self.start(3, "-join=http://10.0.0.2:8001")
-        self.assertTrue(eventually(lambda: writes(3)), self.log(3))
-        self.assertEqual(addresses(2), right_addresses(2, 3))
+    def test_health_fails_for_nodes_of_different_clusters(self):
+        self.start(1)
+        self.start(2)
+        self.start(3, "-join=http://10.0.0.5:8001")
+        self.wait_for(lambda: "different clusters" in self.shell("raftly-client 10.0.0.1:8001,10.0.0.2:8001 health").stderr)
+        self.wait_for(lambda: "serving" in self.log(3))
+        self.assertEqual(self.shell("raftly-client 10.0.0.3:8001,10.0.0.1:8001 health").stderr, "")
+
+    def test_root_is_refused_only_where_it_would_harm_another_user(self):
+        data = self.directory / "1"
+        data.mkdir()
+        (data / ".gitkeep").touch()
+        try:
+            for path in (data, data / ".gitkeep"):
+                os.chown(path, 1000, 1000)
+        except OSError:
+            self.skipTest("the test needs root")
+        self.assertEqual(self.start(1, "-restore=backup").wait(), 1)
+        self.assertIn("sudo -u '#1000'", self.log(1))
+        for _ in range(2):
+            self.start(1)
+            self.wait_for(lambda: writes(1))
+            self.stop(1)
+        os.chown(data / "identity", 1000, 1000)
+        self.assertIn("sudo -u '#1000'", self.shell(f"raftly-server -recover '{data}' -new-cluster").stderr)
+        self.start(1)
+        self.wait_for(lambda: "sudo -u '#1000'" in self.log(1))
 
     def test_founder_without_an_address_is_refused(self):
         self.assertEqual(self.start(1, PEERS[1]).wait(), 1)
         self.assertRegex(self.log(1), "loopback address.*-http-peers")
-
-    def test_join_is_refused_until_the_founder_leaves_loopback(self):
-        self.start(1)
-        self.assertTrue(eventually(lambda: writes(1)))
-        joiner = self.start(2, "-join=http://10.0.0.1:8001")
-        self.assertTrue(eventually(lambda: "loopback address" in self.log(2)), self.log(2))
-        self.assertEqual(list(addresses(1)), ["node1"])
-        joiner.kill()
-        joiner.wait()
-
-        run(program("raftly-client"), "10.0.0.1:8001", "member", "replace", "node1", "node1", "10.0.0.1:7001",
-            "10.0.0.1:8001")
-        self.start(2, "-join=http://10.0.0.1:8001")
-        self.assertTrue(eventually(lambda: writes(2)), self.log(2))
-        self.assertEqual(addresses(1), right_addresses(1, 2))
 
     def test_node_with_its_own_cluster_does_not_join_another(self):
         self.start(1, host="10.0.0.1")
@@ -126,18 +79,6 @@ class Addresses(unittest.TestCase):
         self.start(2, "-join=http://10.0.0.1:8001", host="10.0.0.2")
         self.assertTrue(eventually(lambda: "-join is ignored" in self.log(2) and writes(2)), self.log(2))
         self.assertEqual(list(addresses(1)), ["node1"])
-
-    def test_node_that_has_founded_a_cluster_alone_refuses_peers(self):
-        alone = self.start(1)
-        self.assertTrue(eventually(lambda: writes(1)))
-        alone.kill()
-        alone.wait()
-        again = self.start(1, PEERS[1], HTTP_PEERS, "-initial-cluster-state=existing")
-        self.assertTrue(eventually(lambda: again.poll() is not None or writes(1)))
-        self.assertEqual(again.poll(), 1)
-        self.assertIn("has founded alone", self.log(1))
-        self.start(1)
-        self.assertTrue(eventually(lambda: request(1, "GET", "/keys/k")[0] == 200))
 
     def test_cluster_that_has_shrunk_to_one_node_may_keep_its_peers(self):
         alone = self.start(1, host="10.0.0.1")
@@ -155,9 +96,8 @@ class Addresses(unittest.TestCase):
         self.assertIn("node2 and node3 both have the address 10.0.0.2:7001", self.log(1))
 
     def test_offline_change_to_the_address_of_another_member_is_refused(self):
-        for node in self.start_cluster():
-            node.kill()
-            node.wait()
+        self.start_cluster()
+        self.stop(1, 2, 3)
 
         def change(flag):
             command = [program("raftly-server"), "-recover", self.directory / "3", flag]
@@ -191,15 +131,5 @@ class Addresses(unittest.TestCase):
         self.assertTrue(eventually(is_noticed))
 
 
-def can_create_network():
-    try:
-        return subprocess.run([*UNSHARE, "sh", "-ec", BRIDGE], capture_output=True).returncode == 0
-    except FileNotFoundError:
-        return False
-
-
 if __name__ == "__main__":
-    if INSIDE not in os.environ and can_create_network():
-        os.execvpe("unshare", [*UNSHARE, "sh", "-ec", BRIDGE + '; exec "$@"', "sh", sys.executable, *sys.argv],
-                   {**os.environ, "PYTHONPATH": os.pathsep.join(sys.path), INSIDE: "1"})
     main()

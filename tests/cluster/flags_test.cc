@@ -48,7 +48,7 @@ std::vector<BadFlags> AllBadFlags() {
       {"PeerWithoutId", GoodAnd({"-peers", "=:7002"}), {"-peers", "=:7002"}},
       {"PeerWithoutPort", GoodAnd({"-peers", "node2=host"}), {"-peers", "host"}},
       {"PeerTwice", GoodAnd({"-peers", "node2=:7002,node2=:7003"}), {"-peers", "node2"}},
-      {"PeerIsSelf", GoodAnd({"-peers", "node1=:7002"}), {"-peers", "node1"}},
+      {"OwnEntryIsWildcard", GoodAnd({"-peers", "node1=0.0.0.0:7002"}), {"-peers", "node1"}},
       {"HttpPeerTwice",
        GoodAnd({"-peers", "node2=:7002", "-http-peers", "node2=:8002,node2=:8003"}),
        {"-http-peers", "node2"}},

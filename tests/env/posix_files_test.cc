@@ -206,12 +206,6 @@ TEST_F(PosixFiles, AFailedReplacementKeepsTheOldFile) {
   EXPECT_FALSE(std::filesystem::exists(Path("x.tmp")));
 }
 
-TEST_F(PosixFiles, RootCannotLockTheDirectoryOfAnotherUser) {
-  ASSERT_TRUE(files_->CreateDirectory(Path("data")).ok());
-  if (geteuid() != 0 || chown(Path("data").c_str(), 65534, 65534) != 0) GTEST_SKIP() << "the test needs root";
-  EXPECT_THAT(std::string(files_->Lock(Path("data")).status().message()), HasSubstr("sudo -u '#65534'"));
-}
-
 TEST_F(PosixFiles, ALockCanHaveOnlyOneHolder) {
   ASSERT_TRUE(files_->CreateDirectory(Path("lock")).ok());
   auto lock = files_->Lock(Path("lock"));

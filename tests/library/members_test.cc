@@ -1,6 +1,8 @@
 // Membership changes, leadership transfer, and the connections between nodes.
 #include <filesystem>
 
+#include "base/net/address.h"
+#include "bench/link/slow_link.h"
 #include "raft/env/thread_loop.h"
 #include "tests/library/cluster.h"
 #include "tests/support/certificates.h"
@@ -214,6 +216,18 @@ class Connections : public Cluster {
   const Authority authority_{"cluster"};
 };
 
+TEST_F(Connections, HandshakesMayTakeLongerThanASecondIfTheElectionTimeoutDoes) {
+  defaults_.election_timeout = 6s;
+  UseTls("a", authority_);
+  UseTls("b", authority_);
+  SlowLink link({.target_port = SplitAddress(address("b")).port, .round_trip = 1200ms});
+  const std::string distant = "127.0.0.1:" + std::to_string(link.Start().value());
+  StartCluster({"a"});
+  Join("b", "a");
+  OnLeader([&](Node& leader) { return leader.AddLearner("b", distant); });
+  EXPECT_TRUE(Eventually([&] { return node("b").status().leader == "a"; }));
+}
+
 TEST_F(Connections, OnlyNodesWithACertificateOfTheAuthorityJoin) {
   defaults_.accept_joins = true;
   for (const char* name : {"a", "b"}) UseTls(name, authority_);
@@ -299,6 +313,28 @@ TEST_F(Membership, FounderThatLostItsDirectoryRefusesClientsUntilItJoins) {
   Join("a", "b");
   WaitUntilVoter("a");
   EXPECT_EQ(Text("a"), written_);
+}
+
+TEST_F(Membership, CallThatAWipedNodeLogsBringsItBack) {
+  StartCluster({"a", "b", "c"});
+  Write("x");
+  Stop("c");
+  std::filesystem::remove_all(Path("c"));
+  Start("c");
+  const std::string call = R"(AddMember(\"c\", \")" + address("c");
+  ASSERT_TRUE(Eventually([&] { return Log("c").find(call) != std::string::npos; })) << Log("c");
+  OnLeader([&](Node& leader) { return leader.AddMember("c", address("c")); });
+  EXPECT_EQ(Text("c"), written_);
+  WaitUntilVoter("c");
+}
+
+TEST_F(Membership, CallInTheRefusalMovesAFounderOffLoopback) {
+  StartCluster({"a"});
+  EXPECT_TRUE(Fails(node("a").AddMember("b", "http://b:7002"), Code::kInvalidArgument, "host:port"));
+  EXPECT_TRUE(
+      Fails(node("a").AddMember("b", "b.invalid:1", kTimeout), Code::kInvalidArgument, R"(AddMember("a", "<host>:)"));
+  OnLeader([](Node& leader) { return leader.AddMember("a", "a.invalid:1"); });
+  OnLeader([](Node& leader) { return leader.AddMember("b", "b.invalid:1"); });
 }
 
 }  // namespace

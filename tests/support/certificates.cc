@@ -55,7 +55,7 @@ struct Authority::Keys {
   Certificate certificate{nullptr, X509_free};
 };
 
-Authority::Authority(const std::string& name, long valid_until, const Authority* parent)
+Authority::Authority(const std::string& name, long valid_until, const Authority* parent, const std::string& usage)
     : keys_(std::make_unique<Keys>()) {
   keys_->certificate = Blank(name, keys_->key.get(), -7200, valid_until);
   X509* const own = keys_->certificate.get();
@@ -63,6 +63,7 @@ Authority::Authority(const std::string& name, long valid_until, const Authority*
   X509_set_issuer_name(own, X509_get_subject_name(signer.certificate.get()));
   Extend(own, own, NID_basic_constraints, "critical,CA:TRUE");
   Extend(own, own, NID_key_usage, "critical,keyCertSign");
+  if (!usage.empty()) Extend(own, own, NID_ext_key_usage, usage);
   Extend(own, own, NID_subject_key_identifier, "hash");
   X509_sign(own, signer.key.get(), EVP_sha256());
   certificate_ = Pem([&](BIO* out) { return PEM_write_bio_X509(out, own); });

@@ -25,7 +25,8 @@ class Authority {
   };
 
   // Creates a root authority, or an intermediate one if `parent` is given. `valid_until` is in seconds from now.
-  explicit Authority(const std::string& name, long valid_until = 7200, const Authority* parent = nullptr);
+  explicit Authority(const std::string& name, long valid_until = 7200, const Authority* parent = nullptr,
+                     const std::string& usage = {});
   ~Authority();
 
   const std::string& certificate() const { return certificate_; }

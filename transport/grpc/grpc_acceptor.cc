@@ -13,7 +13,6 @@
 #include <string_view>
 #include <system_error>
 
-#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
 #include "base/clock.h"
@@ -48,9 +47,9 @@ void HangUp(int duplicate) {
 }  // namespace
 
 absl::Status GrpcAcceptor::Open(const std::string& address) {
-  const HostAndPort wanted = SplitAddress(address);
-  if (address.find(':') == std::string::npos || !absl::SimpleAtoi(wanted.port, &port_) || port_ < 0 ||
-      port_ > UINT16_MAX) {
+  const Address wanted = SplitAddress(address);
+  port_ = wanted.port;
+  if (port_ < 0) {
     return absl::InvalidArgumentError(absl::StrCat("cannot listen on \"", address, "\": no port"));
   }
   if (stop_.fd() < 0)
@@ -59,17 +58,20 @@ absl::Status GrpcAcceptor::Open(const std::string& address) {
   std::vector<std::string> ips = {wanted.host == "0.0.0.0" ? "" : wanted.host};
   if (!ips.front().empty()) ips = SystemLookup(wanted.host).value_or(ips);
   absl::Status first_error;
+  std::vector<Address> bound;
   for (const std::string& ip : ips) {
     const absl::StatusOr<int> fd = BindTo(ip, port_);
     first_error.Update(fd.status());
     if (!fd.ok()) continue;
     listeners_.push_back(*fd);
-    port_ = LocalPort(*fd);
+    port_ = bound.emplace_back(LocalAddress(*fd)).port;
     // Accepted connections inherit this timeout. It ends them if the peer's machine stops acknowledging data.
     os::SetAcknowledgementTimeout(*fd, kMaxDataSilence);
     if (absl::Status listening = Listen(*fd, ip); !listening.ok()) return listening;
   }
-  return listeners_.empty() ? first_error : absl::OkStatus();
+  if (listeners_.empty()) return first_error;
+  if (config_.on_listening) config_.on_listening(wanted, bound);
+  return absl::OkStatus();
 }
 
 void GrpcAcceptor::Start(OnAccepted on_accepted) {
@@ -183,12 +185,11 @@ void GrpcAcceptor::CloseExpired(Time now) {
 
 void GrpcAcceptor::Authenticate(const std::string& peer) {
   // gRPC names a peer with a URI, such as "ipv4:10.0.0.7:40000" or "ipv6:%5Bfd00::7%5D:40000".
-  const HostAndPort from =
-      SplitAddress(absl::StrReplaceAll(peer.substr(peer.find(':') + 1), {{"%5B", "["}, {"%5D", "]"}}));
+  const Address from = SplitAddress(absl::StrReplaceAll(peer.substr(peer.find(':') + 1), {{"%5B", "["}, {"%5D", "]"}}));
   const std::string ip = PlainIp(from.host);
   MutexLock lock(mutex_);
   std::erase_if(unauthenticated_, [&](const Connection& connection) {
-    const bool matches = connection.host == ip && connection.port == from.port;
+    const bool matches = connection.host == ip && connection.port == std::to_string(from.port);
     if (matches) close(connection.fd);
     return matches;
   });

@@ -16,6 +16,7 @@
 
 #include "absl/status/status.h"
 #include "base/mutex.h"
+#include "base/net/address.h"
 #include "base/os/os.h"
 #include "raftly/time.h"
 
@@ -32,6 +33,8 @@ struct GrpcAcceptorConfig {
   Duration max_age = std::chrono::minutes(2);
   // Called with the cause when the port can no longer accept connections, and with "" when it can again.
   std::function<void(const std::string& error)> on_error_changed = {};
+  // Called by Open() with the IP addresses to which the host of `wanted` has led.
+  std::function<void(const Address& wanted, const std::vector<Address>& bound)> on_listening = {};
 };
 
 struct GrpcAcceptorStatus {

@@ -29,7 +29,7 @@ constexpr Keepalive kControlKeepalive{.silence = std::chrono::seconds(2), .timeo
 // is queued behind a large message.
 constexpr std::chrono::seconds kDataKeepaliveTimeout{3};
 
-grpc::ChannelArguments ChannelSettings(const Keepalive& keepalive) {
+grpc::ChannelArguments ChannelSettings(const Keepalive& keepalive, std::chrono::milliseconds connect_timeout) {
   grpc::ChannelArguments arguments;
   arguments.SetMaxReceiveMessageSize(kMaxReceiveBytes);
   arguments.SetMaxSendMessageSize(-1);
@@ -42,7 +42,7 @@ grpc::ChannelArguments ChannelSettings(const Keepalive& keepalive) {
   // Limit the pause between connection attempts to one second. By default it grows to two minutes, and a restarted peer
   // would get no messages for that long. Despite its name, MIN_RECONNECT_BACKOFF is the timeout of one attempt.
   arguments.SetInt(GRPC_ARG_INITIAL_RECONNECT_BACKOFF_MS, 50);
-  arguments.SetInt(GRPC_ARG_MIN_RECONNECT_BACKOFF_MS, 1000);
+  arguments.SetInt(GRPC_ARG_MIN_RECONNECT_BACKOFF_MS, static_cast<int>(connect_timeout.count()));
   arguments.SetInt(GRPC_ARG_MAX_RECONNECT_BACKOFF_MS, 1000);
   arguments.SetInt(GRPC_ARG_KEEPALIVE_TIME_MS, static_cast<int>(keepalive.silence.count()));
   arguments.SetInt(GRPC_ARG_KEEPALIVE_TIMEOUT_MS, static_cast<int>(keepalive.timeout.count()));
@@ -138,8 +138,12 @@ class GrpcClient::TypedCall : public OpenCall {
 };
 
 GrpcClient::GrpcClient(const std::map<NodeId, std::string>& peers, Lookup lookup, grpc::CompletionQueue& completions,
-                       std::shared_ptr<PeerCredentials> credentials, std::chrono::milliseconds max_data_silence)
-    : completions_(completions), credentials_(std::move(credentials)), max_data_silence_(max_data_silence) {
+                       std::shared_ptr<PeerCredentials> credentials, std::chrono::milliseconds max_data_silence,
+                       std::chrono::milliseconds connect_timeout)
+    : completions_(completions),
+      credentials_(std::move(credentials)),
+      max_data_silence_(max_data_silence),
+      connect_timeout_(connect_timeout) {
   resolver_ = std::make_unique<Resolver>(
       std::map<NodeId, std::string>{}, std::move(lookup),
       [this](const NodeId& id, const absl::StatusOr<std::string>& target) { OnResolved(id, target); });
@@ -192,7 +196,8 @@ void GrpcClient::Connect(Peer& peer, const std::string& target) const {
   const auto credentials =
       credentials_ == nullptr ? grpc::InsecureChannelCredentials() : credentials_->ForChannelTo(peer.id);
   const auto connection = [&](const Keepalive& keepalive) {
-    return std::make_unique<Connection>(grpc::CreateCustomChannel(target, credentials, ChannelSettings(keepalive)));
+    return std::make_unique<Connection>(
+        grpc::CreateCustomChannel(target, credentials, ChannelSettings(keepalive, connect_timeout_)));
   };
   peer.target = target;
   peer.control = connection(kControlKeepalive);

@@ -29,7 +29,8 @@ class GrpcClient {
   // Until Stop has returned, another thread must poll `completions` and call Completion::OnDone for each event.
   // Connections to peers are not encrypted if `credentials` is null.
   GrpcClient(const std::map<NodeId, std::string>& peers, Lookup lookup, grpc::CompletionQueue& completions,
-             std::shared_ptr<PeerCredentials> credentials, std::chrono::milliseconds max_data_silence);
+             std::shared_ptr<PeerCredentials> credentials, std::chrono::milliseconds max_data_silence,
+             std::chrono::milliseconds connect_timeout);
   // Calls Stop.
   ~GrpcClient();
 
@@ -107,6 +108,7 @@ class GrpcClient {
   grpc::CompletionQueue& completions_;
   const std::shared_ptr<PeerCredentials> credentials_;
   const std::chrono::milliseconds max_data_silence_;
+  const std::chrono::milliseconds connect_timeout_;
   Gate starting_;  // keeps new gRPC calls from starting once Stop() has closed this gate
   Mutex mutex_;
   bool stopping_ ABSL_GUARDED_BY(mutex_) = false;

@@ -12,6 +12,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "base/mutex.h"
+#include "base/net/address.h"
 
 namespace raftly {
 namespace {
@@ -22,15 +23,9 @@ bool IsIpv6(const std::string& address) { return address.find(':') != std::strin
 
 // Groups the addresses into at most two gRPC target strings, one for IPv4 and one for IPv6. The family of addresses[0]
 // comes first.
-std::vector<std::string> TargetsOf(const std::vector<std::string>& addresses, const std::string& port) {
+std::vector<std::string> TargetsOf(const std::vector<std::string>& addresses, int port) {
   std::vector<std::string> v4, v6;
-  for (const std::string& address : addresses) {
-    if (IsIpv6(address)) {
-      v6.push_back(absl::StrCat("[", address, "]:", port));
-    } else {
-      v4.push_back(absl::StrCat(address, ":", port));
-    }
-  }
+  for (const std::string& ip : addresses) (IsIpv6(ip) ? v6 : v4).push_back(ToString(Address{ip, port}));
   std::vector<std::string> targets;
   if (!v4.empty()) targets.push_back(absl::StrCat("ipv4:", absl::StrJoin(v4, ",")));
   if (!v6.empty()) targets.push_back(absl::StrCat("ipv6:", absl::StrJoin(v6, ",")));
@@ -39,13 +34,6 @@ std::vector<std::string> TargetsOf(const std::vector<std::string>& addresses, co
 }
 
 }  // namespace
-
-HostAndPort SplitAddress(const std::string& address) {
-  const size_t colon = address.rfind(':');
-  std::string host = address.substr(0, colon);
-  if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
-  return {std::move(host), address.substr(colon + 1)};
-}
 
 std::optional<std::string> NumericTarget(const std::string& address) {
   const auto [host, port] = SplitAddress(address);
@@ -75,7 +63,7 @@ absl::StatusOr<std::vector<std::string>> SystemLookup(const std::string& host) {
 struct Resolver::State {
   struct Name {
     std::string host;
-    std::string port;
+    int port = 0;
     std::vector<std::string> targets;  // result of the last successful lookup
     size_t used = 0;                   // we connect to the peer at targets[used]
     bool needs_lookup = true;
@@ -118,8 +106,7 @@ void Resolver::SetAddresses(const std::map<NodeId, std::string>& addresses) {
     auto [host, port] = SplitAddress(address);
     const auto known = state_->names.find(peer);
     const bool same = known != state_->names.end() && known->second.host == host && known->second.port == port;
-    names.emplace(peer,
-                  same ? std::move(known->second) : State::Name{.host = std::move(host), .port = std::move(port)});
+    names.emplace(peer, same ? std::move(known->second) : State::Name{.host = std::move(host), .port = port});
   }
   state_->names = std::move(names);
   state_->changed.NotifyAll();

@@ -22,13 +22,6 @@ namespace raftly {
 using Lookup = std::function<absl::StatusOr<std::vector<std::string>>(const std::string& host)>;
 absl::StatusOr<std::vector<std::string>> SystemLookup(const std::string& host);
 
-// The parts of an address such as "host:7001" or "[fd00::7]:7001".
-struct HostAndPort {
-  std::string host;
-  std::string port;
-};
-HostAndPort SplitAddress(const std::string& address);
-
 // Converts an address such as "10.0.0.7:7002" to gRPC's target syntax, "ipv4:10.0.0.7:7002". Returns nullopt if the
 // address has a host name instead of an IP address.
 std::optional<std::string> NumericTarget(const std::string& address);

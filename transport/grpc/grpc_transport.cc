@@ -21,7 +21,7 @@ absl::Status GrpcTransport::Start(Handler handler) {
   {
     MutexLock lock(mutex_);
     client_ = std::make_unique<GrpcClient>(peers_, config_.lookup, server_->completions(), config_.credentials,
-                                           config_.max_data_silence);
+                                           config_.max_data_silence, config_.connect_timeout);
     started_ = client_.get();
   }
   GrpcServer::OnStreamBroken on_broken;

@@ -43,6 +43,8 @@ struct GrpcTransportConfig {
   // answer, the transport reconnects.
   std::chrono::milliseconds max_data_silence = kMaxDataSilence;
   GrpcAcceptorConfig acceptor = {};
+  // The time limit of one attempt to connect, with all its handshakes. A short one ends a partition sooner.
+  std::chrono::milliseconds connect_timeout = std::chrono::seconds(1);
 };
 
 // The errors of Call:

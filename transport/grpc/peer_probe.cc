@@ -10,8 +10,8 @@
 #include <utility>
 
 #include "absl/strings/str_split.h"
+#include "base/net/address.h"
 #include "base/os/os.h"
-#include "transport/grpc/grpc_resolver.h"
 
 namespace raftly {
 namespace {
@@ -30,12 +30,13 @@ bool Refuses(int fd, const addrinfo& address) {
   return getsockopt(fd, SOL_SOCKET, SO_ERROR, &error, &size) == 0 && error == ECONNREFUSED;
 }
 
-bool Refuses(const HostAndPort& endpoint) {
+bool Refuses(const Address& endpoint) {
   addrinfo hints{};
   hints.ai_socktype = SOCK_STREAM;
   hints.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV;
   addrinfo* found = nullptr;
-  if (endpoint.port.empty() || getaddrinfo(endpoint.host.c_str(), endpoint.port.c_str(), &hints, &found) != 0)
+  if (endpoint.port <= 0 ||
+      getaddrinfo(endpoint.host.c_str(), std::to_string(endpoint.port).c_str(), &hints, &found) != 0)
     return false;
   const int fd = os::NewTcpSocket(found->ai_family);
   const bool refuses = fd >= 0 && Refuses(fd, *found);

@@ -128,6 +128,8 @@ struct TransferRequested {
 // vote until a committed configuration entry admits it again.
 struct VotingRightChanged {
   bool granted = false;
+  // Takes the right away only until the process ends, so that it can still help to found a new cluster afterwards.
+  bool in_memory_only = false;
 };
 
 // Tells RaftCore that this node may have forgotten votes or entries. The node keeps its log, but loses the right to

@@ -80,7 +80,7 @@ class RaftCore {
   // Whether a leadership transfer is in progress. It takes an election timeout at most. Meanwhile proposals are
   // rejected, and the caller should retry them.
   bool transferring_leadership() const { return leadership_transfer_.has_value(); }
-  bool may_vote() const { return state_.hard_state().may_vote; }
+  bool may_vote() const { return state_.hard_state().may_vote && !vote_suspended_; }
   // Whether this node has learned that it was removed from the cluster. The next message from a leader clears this.
   bool removed() const { return removed_; }
   // Whether a change to the HardState (term, vote, permission to vote) is not durable yet.
@@ -292,6 +292,7 @@ class RaftCore {
   bool snapshot_has_state_ = true;
   ConfigurationHistory configurations_;
   bool removed_ = false;
+  bool vote_suspended_ = false;  // see VotingRightChanged::in_memory_only
   // A leader that has removed itself from the cluster still has to transfer leadership. So we keep accepting its
   // messages until this deadline.
   Time removed_leader_deadline_;

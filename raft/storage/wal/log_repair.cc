@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "raft/storage/data_directory.h"
 #include "raft/storage/wal/entry_offset_index.h"
 #include "raft/storage/wal/segment_writer.h"
 #include "raftly/advanced/check.h"
@@ -63,7 +64,7 @@ void InferPreviousPositions(std::vector<LogFragment>& fragments) {
 
 absl::StatusOr<std::unique_ptr<LogRepair>> LogRepair::Open(FileSystem& files, const std::string& directory,
                                                            WalOptions options) {
-  absl::StatusOr<std::unique_ptr<FileLock>> lock = files.Lock(directory);
+  absl::StatusOr<std::unique_ptr<FileLock>> lock = LockDataDirectory(files, directory);
   if (!lock.ok()) return lock.status();
   absl::StatusOr<wal::RecoveredLog> found = wal::RecoverLog(files, directory, options, wal::OnCorruption::kCollect);
   if (!found.ok()) return found.status();

@@ -1,8 +1,8 @@
 #include "server/admin/config/local_address.h"
 
-#include <arpa/inet.h>
 #include <ifaddrs.h>
 #include <netdb.h>
+#include <netinet/in.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -11,20 +11,8 @@
 #include <set>
 #include <string>
 
-#include "raft/storage/member_addresses.h"
-
 namespace raftly {
 namespace {
-
-// Returns an IP address in its canonical spelling, or an empty string if `host` is not an IP address.
-std::string Numeric(const std::string& host) {
-  char text[INET6_ADDRSTRLEN] = {};
-  in_addr four{};
-  if (inet_pton(AF_INET, host.c_str(), &four) == 1) return inet_ntop(AF_INET, &four, text, sizeof(text));
-  in6_addr six{};
-  if (inet_pton(AF_INET6, host.c_str(), &six) == 1) return inet_ntop(AF_INET6, &six, text, sizeof(text));
-  return {};
-}
 
 std::string MachineName() {
   char name[_POSIX_HOST_NAME_MAX + 1] = {};
@@ -51,13 +39,13 @@ std::set<std::string> InterfaceAddresses() {
 
 bool IsOwnAddress(const Address& listen, const Address& peer) {
   if (listen.port != peer.port) return false;
-  const std::string numeric = Numeric(peer.host);
-  const std::string& host = numeric.empty() ? peer.host : numeric;
+  const std::string host = CanonicalHost(peer.host);
   if (IsWildcardHost(listen.host)) {
-    return IsLoopback(host) || IsWildcardHost(host) || host == MachineName() || InterfaceAddresses().contains(host);
+    return IsLoopback(host) || IsWildcardHost(host) || host == CanonicalHost(MachineName()) ||
+           InterfaceAddresses().contains(host);
   }
   if (IsLoopback(listen.host) && (listen.host == "localhost" || host == "localhost")) return IsLoopback(host);
-  return host == listen.host || (!numeric.empty() && numeric == Numeric(listen.host));
+  return host == CanonicalHost(listen.host);
 }
 
 }  // namespace raftly

@@ -1,7 +1,7 @@
 // Recognizes addresses that refer to this machine or this node, for example to catch a node listed as its own peer.
 #pragma once
 
-#include "server/http/address.h"
+#include "base/net/address.h"
 
 namespace raftly {
 

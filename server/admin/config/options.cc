@@ -16,11 +16,11 @@
 #include "absl/strings/str_join.h"
 #include "base/flags.h"
 #include "base/parse_number.h"
-#include "raft/storage/member_addresses.h"
 #include "raft/storage/node_id.h"
 #include "server/admin/config/local_address.h"
 #include "server/api/access/allowed_hosts.h"
 #include "server/api/access/tokens.h"
+#include "server/api/cluster/advisor.h"
 
 namespace raftly {
 namespace {
@@ -282,6 +282,11 @@ void WarnIfUnprotected(Options& options) {
   }
 }
 
+std::string OnlyOwnEntry(const Options& options) {
+  return ShellQuoted(options.own_grpc ? absl::StrCat("-peers=", options.id, "=", ToString(*options.own_grpc))
+                                      : "-peers=");
+}
+
 absl::Status CheckJoin(const Options& options) {
   if (!options.join) {
     const TlsFile& token = options.join_token;
@@ -289,7 +294,7 @@ absl::Status CheckJoin(const Options& options) {
   }
   const std::string url = ToString(*options.join);
   if (!options.peers.empty())
-    return FlagError("join", url, "-join finds out the members from the cluster: remove -peers");
+    return FlagError("join", url, "-join finds out the members from the cluster: use " + OnlyOwnEntry(options));
   if (!options.restore.empty())
     return FlagError("join", url, "-restore starts a new cluster: use either -join or -restore");
   if (!options.join_token.path.empty() && !options.join->secure && !StaysOnThisMachine(options.join->address))
@@ -305,9 +310,7 @@ absl::Status CheckJoin(const Options& options) {
 absl::Status ValidateOptions(Options& options) {
   if (auto status = CompleteIdAndAddresses(options); !status.ok()) return status;
   if (options.new_cluster) return FlagError("new-cluster", "true", "needs -recover as well");
-  if (options.peers.contains(options.id)) {
-    return FlagError("peers", options.id, "this is the id of this node; -peers must only contain the other nodes");
-  }
+  if (auto entry = options.peers.extract(options.id)) options.own_grpc = entry.mapped();
   for (const auto& [id, address] : options.peers) {
     if (IsOwnAddress(options.grpc, address)) {
       return FlagError("peers", absl::StrCat(id, "=", ToString(address)),
@@ -315,7 +318,7 @@ absl::Status ValidateOptions(Options& options) {
     }
   }
   for (const auto& [id, address] : options.http_peers) {
-    if (id != options.id && !options.peers.contains(id) && !options.join) {
+    if (id != options.id && !options.peers.contains(id) && !options.join && options.restore.empty()) {
       return FlagError("http-peers", id, "unknown node: neither -id nor -peers contains it");
     }
   }
@@ -327,7 +330,10 @@ absl::Status ValidateOptions(Options& options) {
         absl::StrCat("must be below -election-timeout ", timings.election_timeout / std::chrono::milliseconds(1)));
   }
   if (!options.restore.empty() && !options.peers.empty()) {
-    return FlagError("restore", options.restore, "a restored cluster starts with one node: remove -peers");
+    return FlagError("restore", options.restore,
+                     "restore one node, and let the others join (docs/operations/backup.md#restore-a-cluster); on that "
+                     "one node, use " +
+                         OnlyOwnEntry(options));
   }
   const TlsFiles& tls = options.tls;
   if (auto status = CheckTls({tls.certificate, tls.key, tls.ca_certificates}); !status.ok()) return status;
@@ -339,7 +345,8 @@ absl::Status ValidateOptions(Options& options) {
   if (options.data_dir.empty()) options.data_dir = absl::StrCat("data/", options.id);
   options.has_own_http_address = options.http_peers.contains(options.id);
   Address own = options.http;
-  if (IsWildcardHost(own.host)) own.host = IsWildcardHost(options.grpc.host) ? "localhost" : options.grpc.host;
+  const std::string grpc_host = options.own_grpc.value_or(options.grpc).host;
+  if (IsWildcardHost(own.host)) own.host = IsWildcardHost(grpc_host) ? "localhost" : grpc_host;
   options.http_peers.emplace(options.id, own);
   for (const auto& [id, address] : options.peers) {
     if (options.http_peers.contains(id)) continue;

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "base/net/address.h"
 #include "base/net/tls_files.h"
 #include "library/logging/log.h"
 #include "raftly/advanced/config.h"
@@ -16,7 +17,6 @@
 #include "raftly/types.h"
 #include "server/admin/config/flag_sources.h"
 #include "server/api/access/roles.h"
-#include "server/http/address.h"
 #include "server/http/server_url.h"
 
 namespace raftly {
@@ -39,6 +39,7 @@ struct Options {
   Address http;
   std::string data_dir;
   std::map<NodeId, Address> peers;       // gRPC addresses of the other nodes
+  std::optional<Address> own_grpc;       // this node's entry in -peers; -recover leaves it in `peers`
   std::map<NodeId, Address> http_peers;  // HTTP addresses of this node and, where known, of others
   bool has_own_http_address = false;     // whether -http-peers contains this node's address
   std::optional<ServerUrl> join;         // -join: HTTP address of any node of the cluster to join
@@ -82,6 +83,14 @@ struct Options {
 // If a flag is invalid, returns InvalidArgument with a one-line message that names the flag and its value.
 absl::StatusOr<Options> ParseOptions(const std::vector<std::string>& arguments, Options options = {},
                                      const FlagSources& sources = {});
+
+// The address at which other nodes reach this one: its entry in -peers, or else -grpc-addr. If that has no host, as in
+// ":7001", the host of this node's HTTP address is used. Requires: `options.action` is kServe.
+inline Address OwnGrpcAddress(const Options& options) {
+  Address own = options.own_grpc.value_or(options.grpc);
+  if (IsWildcardHost(own.host)) own.host = options.http_peers.at(options.id).host;
+  return own;
+}
 
 constexpr uint64_t Mebibytes(int n) { return static_cast<uint64_t>(n) << 20; }
 

@@ -29,14 +29,15 @@ This node:
                           (default info)
 
 The cluster:
-  -peers ID=ADDR,...      the other nodes' gRPC addresses; ignored once the log
-                          contains a cluster configuration (default none: a
-                          one-node cluster)
+  -peers ID=ADDR,...      gRPC addresses at which the nodes reach each other.
+                          Without an entry for this node, -grpc-addr is used.
+                          Ignored once the log contains the members (default
+                          none: a one-node cluster)
   -http-peers ID=ADDR,...
                           HTTP addresses of all nodes, including this one
                           (default this one only)
   -join URL               join an existing cluster; URL is the HTTP address of
-                          one of its nodes. Replaces -peers
+                          one of its nodes. -peers may name only this node
   -join-token-file FILE   file with the token for -join; it needs the role
                           operate
   -restore FILE           start a new cluster of one node from a backup; does

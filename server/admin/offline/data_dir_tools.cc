@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "raft/storage/data_directory.h"
 #include "raft/storage/wal/wal.h"
 
 namespace raftly {
@@ -100,7 +101,7 @@ class Recovery {
   absl::Status LockAndReadReport() {
     absl::StatusOr<DirectoryReport> report = InspectDataDirectory(dependencies_.files, directory_);
     if (!report.ok()) return report.status();
-    absl::StatusOr<std::unique_ptr<FileLock>> lock = dependencies_.files.Lock(directory_);
+    absl::StatusOr<std::unique_ptr<FileLock>> lock = LockDataDirectory(dependencies_.files, directory_);
     if (!lock.ok()) return lock.status();
     lock_ = *std::move(lock);
     // Now that the data directory is locked, inspect it again: a server may have changed it meanwhile.

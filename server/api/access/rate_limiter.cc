@@ -2,7 +2,7 @@
 
 #include <chrono>
 
-#include "server/http/address.h"
+#include "base/net/address.h"
 
 namespace raftly {
 namespace {

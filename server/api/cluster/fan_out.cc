@@ -56,8 +56,12 @@ struct FanOut::PendingResponses {
   Bodies bodies ABSL_GUARDED_BY(mutex);
 };
 
-FanOut::FanOut(NodeId self, Nodes nodes, Handler own, PeerClientInterface& peers)
-    : self_(std::move(self)), nodes_(std::move(nodes)), local_handler_(std::move(own)), peers_(peers) {}
+FanOut::FanOut(NodeId self, Nodes nodes, Handler own, PeerClientInterface& peers, milliseconds round_trip)
+    : self_(std::move(self)),
+      nodes_(std::move(nodes)),
+      local_handler_(std::move(own)),
+      peers_(peers),
+      timeout_(std::max(kTimeout, 4 * round_trip)) {}
 
 FanOut::~FanOut() { Stop(); }
 
@@ -86,7 +90,7 @@ bool FanOut::Submit(const NodeId& node, std::function<void()> task) {
 }
 
 FanOut::Bodies FanOut::Send(const std::map<NodeId, HttpRequest>& requests) {
-  const auto deadline = steady_clock::now() + kTimeout;
+  const auto deadline = steady_clock::now() + timeout_;
   const auto pending = std::make_shared<PendingResponses>();
   {
     MutexLock lock(pending->mutex);

@@ -31,7 +31,7 @@ class FanOut {
   using Bodies = std::map<NodeId, Body>;
   using Handler = std::function<HttpResponse(const HttpRequest&)>;
 
-  // How long a node may take to respond.
+  // How long a node may take to respond, or four round trips if they take longer. A new HTTPS connection needs three.
   static constexpr std::chrono::milliseconds kTimeout{400};
   static constexpr size_t kMaxCalls = 8;     // maximum number of concurrent requests per peer
   static constexpr size_t kMaxWaiting = 64;  // maximum number of queued requests per peer; further ones fail
@@ -40,7 +40,7 @@ class FanOut {
   using Nodes = std::function<std::vector<NodeId>()>;
 
   // The handler serves requests to the local node, and `peers` sends all others. `peers` must outlive this object.
-  FanOut(NodeId self, Nodes nodes, Handler own, PeerClientInterface& peers);
+  FanOut(NodeId self, Nodes nodes, Handler own, PeerClientInterface& peers, std::chrono::milliseconds round_trip = {});
   ~FanOut();
 
   // Sends each node its request, and returns one result per node. A peer that takes longer than about kTimeout gets an
@@ -49,7 +49,8 @@ class FanOut {
   Bodies Broadcast(const HttpRequest& request);
 
   // Sends a request to one node, on the calling thread.
-  Body SendTo(const NodeId& node, const HttpRequest& request, std::chrono::milliseconds timeout = kTimeout);
+  Body SendTo(const NodeId& node, const HttpRequest& request, std::chrono::milliseconds timeout);
+  Body SendTo(const NodeId& node, const HttpRequest& request) { return SendTo(node, request, timeout_); }
   // Queues `task` for the threads that send requests to `node`. Returns false if the queue is full or this object is
   // stopped.
   bool Submit(const NodeId& node, std::function<void()> task);
@@ -67,6 +68,7 @@ class FanOut {
   const Nodes nodes_;
   const Handler local_handler_;
   PeerClientInterface& peers_;
+  const std::chrono::milliseconds timeout_;
   Mutex mutex_;
   bool stopped_ ABSL_GUARDED_BY(mutex_) = false;
   // One thread pool per peer, for sending requests to that peer. Pools of removed peers are kept, as removals are rare.

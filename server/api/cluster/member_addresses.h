@@ -8,10 +8,10 @@
 #include <vector>
 
 #include "base/mutex.h"
+#include "base/net/address.h"
 #include "raft/state/observer.h"
 #include "raft/storage/members.h"
 #include "raftly/types.h"
-#include "server/http/address.h"
 
 namespace raftly {
 

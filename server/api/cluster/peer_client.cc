@@ -25,7 +25,7 @@ using std::chrono::steady_clock;
 // the server closed the connection just as we sent a write, we could not tell whether the write was executed.
 constexpr std::chrono::seconds kReuseWithin{20};
 constexpr size_t kMaxIdlePerPeer = 64;
-constexpr milliseconds kConnectTimeout{500};
+constexpr milliseconds kMinConnectTimeout{500};
 
 using Connection = std::shared_ptr<httplib::Client>;
 
@@ -62,7 +62,10 @@ HttpResponse Convert(httplib::Response& response) {
 
 class PeerClient::Impl {
  public:
-  Impl(Addresses addresses, Tls tls) : addresses_(std::move(addresses)), tls_(std::move(tls)) {}
+  Impl(Addresses addresses, Tls tls, milliseconds round_trip)
+      : addresses_(std::move(addresses)),
+        tls_(std::move(tls)),
+        connect_timeout_(std::max(kMinConnectTimeout, 2 * round_trip)) {}
 
   PeerResponse Call(const NodeId& peer, const HttpRequest& request, milliseconds timeout) {
     const std::optional<Address> address = addresses_(peer);
@@ -74,7 +77,7 @@ class PeerClient::Impl {
     const Connection connection = Acquire(peer, to, call);
     if (connection == nullptr) return Failure(PeerResponse::Outcome::kNotSent, "the node is stopping");
     // httplib's timeout applies to each read, so it does not stop a peer that keeps sending, for example headers.
-    deadlines_.PostAt(deadlines_.Now() + kConnectTimeout + timeout, [this, call] { Cancel(call); });
+    deadlines_.PostAt(deadlines_.Now() + connect_timeout_ + timeout, [this, call] { Cancel(call); });
     PeerResponse answer = Send(*connection, request, timeout);
     Release(peer, to, call);
     return answer;
@@ -100,9 +103,9 @@ class PeerClient::Impl {
     steady_clock::time_point since;
   };
 
-  static PeerResponse Send(httplib::Client& client, const HttpRequest& request, milliseconds timeout) {
+  PeerResponse Send(httplib::Client& client, const HttpRequest& request, milliseconds timeout) const {
     timeout = std::max(timeout, milliseconds(1));
-    client.set_connection_timeout(std::min(timeout, kConnectTimeout));
+    client.set_connection_timeout(std::min(timeout, connect_timeout_));
     client.set_read_timeout(timeout);
     client.set_write_timeout(timeout);
     httplib::Request out;
@@ -175,6 +178,7 @@ class PeerClient::Impl {
 
   const Addresses addresses_;
   const Tls tls_;
+  const milliseconds connect_timeout_;
   Mutex mutex_;
   bool stopped_ ABSL_GUARDED_BY(mutex_) = false;
   std::map<NodeId, std::vector<Idle>> idle_ ABSL_GUARDED_BY(mutex_);
@@ -183,8 +187,9 @@ class PeerClient::Impl {
   ThreadLoop deadlines_{"raftly-deadline"};
 };
 
-PeerClient::PeerClient(Addresses addresses, Tls tls, std::function<std::string()> cluster_id)
-    : impl_(std::make_unique<Impl>(std::move(addresses), std::move(tls))), cluster_id_(std::move(cluster_id)) {}
+PeerClient::PeerClient(Addresses addresses, Tls tls, std::function<std::string()> cluster_id, milliseconds round_trip)
+    : impl_(std::make_unique<Impl>(std::move(addresses), std::move(tls), round_trip)),
+      cluster_id_(std::move(cluster_id)) {}
 PeerClient::~PeerClient() = default;
 
 PeerResponse PeerClient::Call(const NodeId& peer, const HttpRequest& request, milliseconds timeout) {

@@ -7,9 +7,9 @@
 #include <optional>
 #include <string>
 
+#include "base/net/address.h"
 #include "base/net/tls_files.h"
 #include "raftly/types.h"
-#include "server/http/address.h"
 #include "server/http/http_message.h"
 
 namespace raftly {
@@ -46,7 +46,9 @@ class PeerClient : public PeerClientInterface {
 
   // `addresses` is called for each request, because a peer's address may change. Without `tls`, all connections use
   // plain HTTP. If the function `cluster_id` is given, the id that it returns is sent as a header of every request.
-  explicit PeerClient(Addresses addresses, Tls tls = {}, std::function<std::string()> cluster_id = {});
+  // `round_trip` is the longest one to expect.
+  explicit PeerClient(Addresses addresses, Tls tls = {}, std::function<std::string()> cluster_id = {},
+                      std::chrono::milliseconds round_trip = {});
   ~PeerClient() override;
 
   PeerResponse Call(const NodeId& peer, const HttpRequest& request, std::chrono::milliseconds timeout) override;

@@ -11,6 +11,7 @@
 #include "base/readable.h"
 #include "server/api/health/cluster_problems.h"
 #include "server/api/health/local_problems.h"
+#include "server/api/health/member_problems.h"
 
 namespace raftly {
 namespace {
@@ -42,7 +43,7 @@ class Assessment {
       : seen_(seen),
         earlier_(earlier),
         limit_ms_(SilenceLimit(seen.election_timeout) / std::chrono::milliseconds(1)),
-        health_{.assessed_by = seen.self, .timestamp_ms = seen.now_ms} {
+        health_{.assessed_by = seen.self, .timestamp_ms = seen.now_ms, .cluster_id = seen.cluster_id} {
     for (const auto& [id, node] : seen.nodes) {
       if (node.report && node.age_ms < limit_ms_) reports_.emplace(id, &*node.report);
     }
@@ -52,10 +53,11 @@ class Assessment {
     if (ReportOf(seen_.self)->removed) return AsOutsider({Removed()});
     if (seen_.configuration.voters.empty()) return AsOutsider(WithoutMembers());
     FindLeader();
+    const MemberProblems members(seen_, reports_, health_.leader_id, leader_);
     for (const NodeId& id : seen_.configuration.OtherMembers({})) health_.nodes.push_back(Examine(id));
     CountVoters();
     CheckMajority();
-    for (const MemberHealth& member : health_.nodes) CheckReplication(member);
+    for (const MemberHealth& member : health_.nodes) CheckReplication(member, members);
     for (const auto& [id, report] : reports_) {
       for (HealthProblem& problem : FindLocalProblems(*report, seen_.election_timeout, seen_.now_ms))
         Add(std::move(problem));
@@ -67,6 +69,7 @@ class Assessment {
     CheckMemoryLimits();
     for (HealthProblem& problem : FindClusterProblems(seen_.configuration, reports_)) Add(std::move(problem));
     for (const auto& [id, report] : reports_) CheckRequests(*report);
+    for (HealthProblem& problem : health_.problems) members.NameAddresses(problem);
     PointToInjectedFaults(reports_, earlier_, health_);
     PointToCertificates(seen_, health_);
     Conclude();
@@ -232,7 +235,7 @@ class Assessment {
   // Whether so many voters have lost their storage that the others are no majority.
   bool StorageExplainsOutage() const {
     const auto has_storage = [this](const NodeId& id) {
-      return ReportOf(id) != nullptr && ReportOf(id)->files.storage_error.empty();
+      return ReportOf(id) != nullptr && ReportOf(id)->files.storage_error.empty() && !ReportOf(id)->lost_directory;
     };
     return !HasQuorum(seen_.configuration, has_storage);
   }
@@ -269,7 +272,7 @@ class Assessment {
     Add(std::move(problem));
   }
 
-  void CheckReplication(const MemberHealth& member) {
+  void CheckReplication(const MemberHealth& member, const MemberProblems& members) {
     const NodeObservation& observation = ObservationOf(member.id);
     const PeerReport* progress = ProgressOf(member.id);
     if (!member.reachable) {
@@ -277,6 +280,8 @@ class Assessment {
       // A member that denies us access is running. But the leader's report on the member, if any, takes precedence.
       const bool running = member.acknowledging || (observation.rejected && progress == nullptr);
       if (!first_request_pending) Add(running ? NoReport(member) : Unreachable(member));
+    } else if (auto cause = member.acknowledging ? std::nullopt : members.ExplainSilence(member.id)) {
+      Add(*std::move(cause));
     } else if (!member.acknowledging && !health_.leader_id.empty()) {
       // A node is expected to be silent if it is repairing its log, or has lost its storage or its right to vote.
       // FindLocalProblems reports these cases.
@@ -430,9 +435,10 @@ Duration SilenceLimit(Duration election_timeout) {
 
 bool ExplainsFailedRequests(const ClusterHealth& health, const NodeId& node) {
   static constexpr std::string_view kCauses[] = {
-      "no_quorum",          "no_leader",   "fault_injected", "removed",      "members_unknown",    "not_acknowledging",
-      "leader_unreachable", "lagging",     "disk_full",      "disk_slow",    "memory_nearly_full", "state_corrupt",
-      "repairing",          "memory_full", "storage_lost",   "file_damaged", "descriptors_low"};
+      "no_quorum",          "no_leader",          "fault_injected", "removed",      "members_unknown",
+      "not_acknowledging",  "leader_unreachable", "lagging",        "disk_full",    "disk_slow",
+      "memory_nearly_full", "state_corrupt",      "repairing",      "memory_full",  "storage_lost",
+      "file_damaged",       "descriptors_low",    "directory_lost", "address_wrong"};
   return std::any_of(health.problems.begin(), health.problems.end(), [&](const HealthProblem& problem) {
     const bool affects_node = problem.node.empty() || problem.node == node || problem.node == health.leader_id;
     return affects_node && std::find(std::begin(kCauses), std::end(kCauses), problem.kind) != std::end(kCauses);

@@ -10,6 +10,7 @@
 
 #include "raftly/advanced/membership.h"
 #include "raftly/time.h"
+#include "server/api/cluster/advisor.h"
 #include "server/api/health/health.h"
 #include "server/api/health/node_report.h"
 
@@ -22,6 +23,7 @@ struct NodeObservation {
   std::string error = {};                 // why the latest request for a report failed; empty if it did not fail
   bool rejected = false;                  // the node answered the latest request for a report with an HTTP error
   bool certificate_rejected = false;      // the latest request failed because the node's certificate is not acceptable
+  bool other_cluster = false;             // a node of another cluster has answered the latest request
 };
 
 // Everything that one node knows about its cluster at one moment.
@@ -31,6 +33,9 @@ struct ClusterObservation {
   Duration election_timeout = {};
   Configuration configuration = {};
   std::map<NodeId, NodeObservation> nodes = {};  // must contain a report of the node `self`
+  std::string cluster_id = {};
+  std::map<NodeId, Member> members = {};  // with the addresses that this node uses
+  Advisor advisor = {};
 };
 
 // Returns how long a node may be silent, or a cluster without a leader, before that counts as a problem. The result is

@@ -22,6 +22,7 @@ std::string ProblemJson(const HealthProblem& problem) {
       .Text("title", problem.title)
       .Text("evidence", problem.evidence)
       .Text("action", problem.action)
+      .TextIfAny("command", problem.command)
       .Text("docs", problem.docs)
       .Close();
 }
@@ -60,6 +61,7 @@ std::string ToJson(const ClusterHealth& health) {
       .Text("state", StateName(health.severity))
       .Text("summary", health.summary)
       .Text("assessed_by", health.assessed_by)
+      .Text("cluster_id", health.cluster_id)
       .Number("timestamp", health.timestamp_ms)
       .Text("leader_id", health.leader_id)
       .Number("term", health.term)

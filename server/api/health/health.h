@@ -25,8 +25,9 @@ struct HealthProblem {
   int64_t since_ms = 0;  // when the problem began, as Unix time
   std::string title = {};
   std::string evidence = {};
-  std::string action = {};  // what the operator should do
-  std::string docs = {};    // path of the documentation page that explains the problem
+  std::string action = {};   // what the operator should do
+  std::string docs = {};     // path of the documentation page that explains the problem
+  std::string command = {};  // a shell command that cures the problem; empty if there is none
 
   // Whether both objects describe the same problem, possibly at different times.
   bool IsSameAs(const HealthProblem& other) const { return kind == other.kind && node == other.node; }
@@ -56,6 +57,7 @@ struct ClusterHealth {
   std::vector<HealthProblem> problems = {};  // critical problems come first, then the oldest
   std::vector<MemberHealth> nodes = {};
   ClientActivity clients = {};
+  std::string cluster_id = {};  // empty if the assessing node does not know it yet
 };
 
 std::string ToJson(const ClusterHealth& health);

@@ -17,8 +17,8 @@ constexpr std::chrono::milliseconds kCollectReports{50};
 constexpr Duration kMaxPauseAfterRejection = std::chrono::seconds(30);
 // The history omits a problem that disappears within this time. Such problems are normal while a node is starting.
 constexpr Duration kRecordProblemAfter = std::chrono::seconds(1);
-// A report has about 1 KiB, plus 150 bytes per member. Texts from it are copied into each assessment.
-constexpr size_t kMaxReportBytes = size_t{64} << 10;
+// A report has about 1 KiB, plus 170 bytes and two addresses per member. Texts from it are copied into each assessment.
+constexpr size_t kMaxReportBytes = size_t{128} << 10;
 
 absl::StatusOr<NodeReport> ReportFrom(const NodeId& node, const std::string& cluster_id, const PeerResponse& answer) {
   if (answer.outcome != PeerResponse::Outcome::kResponded) return absl::UnavailableError(answer.error);
@@ -31,7 +31,7 @@ absl::StatusOr<NodeReport> ReportFrom(const NodeId& node, const std::string& clu
   // The leader of another cluster could otherwise pass for ours, and hide all problems of replication.
   for (const auto& [name, value] : answer.response.headers) {
     if (name == kClusterHeader && !cluster_id.empty() && value != cluster_id)
-      return absl::UnavailableError("a node of another cluster responds at its address");
+      return absl::FailedPreconditionError("a node of another cluster responds at its address");
   }
   return report;
 }
@@ -89,6 +89,7 @@ void HealthMonitor::OnResponse(const NodeId& node, const PeerResponse& answer) {
   peer.request_in_flight = false;
   peer.error = std::string(report.status().message());
   peer.certificate_rejected = answer.certificate_rejected;
+  peer.other_cluster = absl::IsFailedPrecondition(report.status());
   peer.rejected = absl::IsPermissionDenied(report.status());
   // A peer logs each request that it rejects. Ask such a peer less and less often, to avoid flooding its log.
   if (peer.rejected) peer.next_request = now + std::min((now - peer.heard_at) / 4, kMaxPauseAfterRejection);
@@ -115,10 +116,17 @@ std::shared_ptr<const ClusterHealth> HealthMonitor::Assess() {
   ClusterObservation observation{.self = dependencies_.fan_out.self(),
                                  .now_ms = WallClockMs(),
                                  .election_timeout = status.timings.election_timeout,
-                                 .configuration = status.members->configuration};
+                                 .configuration = status.members->configuration,
+                                 .cluster_id = status.cluster_id,
+                                 .members = status.members->nodes,
+                                 .advisor = dependencies_.advisor};
   for (const auto& [node, peer] : peers_)
-    observation.nodes[node] = {peer.report, (now - peer.heard_at) / std::chrono::milliseconds(1), peer.error,
-                               peer.rejected, peer.certificate_rejected};
+    observation.nodes[node] = {peer.report,
+                               (now - peer.heard_at) / std::chrono::milliseconds(1),
+                               peer.error,
+                               peer.rejected,
+                               peer.certificate_rejected,
+                               peer.other_cluster};
   observation.nodes[observation.self] = {.report = dependencies_.own_report()};
   const auto earlier = health();
   auto assessed = std::make_shared<const ClusterHealth>(

@@ -32,6 +32,7 @@ class HealthMonitor {
     std::function<NodeStatus()> status;
     std::function<NodeReport()> own_report;
     std::function<void(const ClusterHealth&)> on_assessed;
+    Advisor advisor = {};
   };
 
   // Stop the event loop and the FanOut before destroying the monitor, because their threads call the monitor.
@@ -51,6 +52,7 @@ class HealthMonitor {
     std::string error = {};
     bool rejected = false;
     bool certificate_rejected = false;
+    bool other_cluster = false;
   };
   struct TrackedProblem {
     HealthProblem problem;

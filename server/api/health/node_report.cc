@@ -18,6 +18,8 @@ std::string PeerReportJson(const std::pair<const NodeId, PeerReport>& entry) {
       .Bool("lagging", peer.lagging)
       .Bool("state_differs", peer.state_differs)
       .Number("memory_limit_bytes", peer.memory_limit)
+      .Text("grpc", peer.grpc)
+      .Text("http", peer.http)
       .Close();
 }
 
@@ -84,6 +86,8 @@ std::string ToJson(const NodeReport& report) {
       .Number("descriptor_limit", report.process.descriptor_limit)
       .Number("resident_memory_bytes", report.process.resident_bytes)
       .Number("usable_memory_bytes", report.process.usable_bytes)
+      .Bool("lost_directory", report.lost_directory)
+      .Text("grpc", report.grpc)
       .List("peers", report.peers, PeerReportJson)
       .Close();
 }
@@ -123,7 +127,9 @@ absl::StatusOr<NodeReport> ParseNodeReport(const std::string& json) {
                     .files = {text("storage_error"), text("file_damage"), object.Get<bool>("file_damage_repaired"),
                               text("settings_error")},
                     .process = {number("open_descriptors"), number("descriptor_limit"), number("resident_memory_bytes"),
-                                number("usable_memory_bytes")}};
+                                number("usable_memory_bytes")},
+                    .lost_directory = object.Get<bool>("lost_directory"),
+                    .grpc = text("grpc")};
   for (const JsonObject& one : object.Get<std::vector<JsonObject>>("certificates")) {
     report.certificates.push_back({one.Get<std::string>("flag"), ReadMs(one, "lifetime_ms"),
                                    ReadMs(one, "expires_in_ms"), one.Get<std::string>("authority"),
@@ -135,7 +141,9 @@ absl::StatusOr<NodeReport> ParseNodeReport(const std::string& json) {
                                                 .silent_ms = ReadMs(one, "silent_ms"),
                                                 .lagging = one.Get<bool>("lagging"),
                                                 .state_differs = one.Get<bool>("state_differs"),
-                                                .memory_limit = one.Get<uint64_t>("memory_limit_bytes")};
+                                                .memory_limit = one.Get<uint64_t>("memory_limit_bytes"),
+                                                .grpc = one.Get<std::string>("grpc"),
+                                                .http = one.Get<std::string>("http")};
   }
   if (!document.ok()) return document.status();
   return report;

@@ -26,6 +26,8 @@ struct PeerReport {
   bool lagging = false;     // the peer lacks an entry that was committed kMaxLagMs ago
   bool state_differs = false;
   uint64_t memory_limit = 0;  // the limit that the leader applies on behalf of the peer, even if it is down; 0: none
+  std::string grpc = {};      // the stored addresses of the peer
+  std::string http = {};
 
   bool operator==(const PeerReport&) const = default;
 };
@@ -134,6 +136,9 @@ struct NodeReport {
   bool memory_rejects_writes = false;
   FilesReport files = {};
   ProcessReport process = {};
+  bool lost_directory = false;  // see NodeStatus
+  // The gRPC address at which a leader has last reached this process. Before that, the address from its flags.
+  std::string grpc = {};
 
   bool operator==(const NodeReport&) const = default;
 };

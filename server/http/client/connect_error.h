@@ -4,7 +4,7 @@
 #include <chrono>
 #include <string>
 
-#include "server/http/address.h"
+#include "base/net/address.h"
 
 namespace raftly {
 

@@ -5,8 +5,8 @@
 #include <memory>
 
 #include "absl/status/statusor.h"
+#include "base/net/address.h"
 #include "base/net/tls_files.h"
-#include "server/http/address.h"
 
 namespace httplib {
 class Client;

@@ -43,12 +43,7 @@ class Remedy : public ::testing::Test {
   void StartServer(const std::string& command) {
     server_ = std::make_unique<Process>(InShell("exec " + command), directory_.path() + "/server");
   }
-  std::string Backup(const TestCluster& cluster, int node) const {
-    std::string file = directory_.path() + "/backup";
-    Run("raftly-client 127.0.0.1:" + std::to_string(cluster.http_port(node)) + " backup " + file);
-    return file;
-  }
-  static std::string With(std::string command, const std::string& value, const std::string& placeholder = "BACKUP") {
+  static std::string With(std::string command, const std::string& value, const std::string& placeholder) {
     return command.replace(command.find(placeholder), placeholder.size(), value);
   }
 
@@ -92,7 +87,7 @@ TEST_F(Remedy, PrintedCommandsReplaceMemberWhileMajorityRuns) {
     const std::string printed = PrintedBy(cluster, node);
     EXPECT_THAT(printed, HasSubstr("majority of the voters is running"));
     const std::vector<std::string> commands = CommandsIn(printed);
-    ASSERT_THAT(commands, SizeIs(4)) << printed;
+    ASSERT_THAT(commands, SizeIs(3)) << printed;
     Run(commands[0]);
     Run(commands[1]);
     StartServer(commands[2]);
@@ -122,43 +117,25 @@ TEST_F(Remedy, MemberStartedWithoutPeersAndJoinIsOfferedReplacement) {
       RunToEnd({ServerBinary(), "-id", cluster.Name(3), "-data-dir", cluster.DataDirectory(3), "-grpc-addr",
                 Local(cluster.grpc_port(3)), "-http-addr", Local(cluster.http_port(3))});
   const std::vector<std::string> commands = CommandsIn(failed.err);
-  ASSERT_THAT(commands, SizeIs(4)) << failed.err;
+  ASSERT_THAT(commands, SizeIs(3)) << failed.err;
   Run(commands[0]);
-  Run(With(commands[1], Local(cluster.http_port(1)), "MEMBER:PORT"));
-  StartServer(With(commands[2], Local(cluster.http_port(1)), "MEMBER:PORT"));
+  Run(With(commands[1], Local(cluster.http_port(1)), "<host>:<port>"));
+  StartServer(With(commands[2], Local(cluster.http_port(1)), "<host>:<port>"));
   EXPECT_TRUE(Eventually([&] { return cluster.Get(3, "k").Field("value") == "last value"; }));
 }
 
-TEST_F(Remedy, PrintedCommandsStartNewClusterFromBackupWithoutMajority) {
-  TestCluster cluster(3);
-  cluster.StartAll();
-  ASSERT_TRUE(cluster.WaitForLeader());
-  ASSERT_EQ(cluster.Put(1, "k", "last value").status, 200);
-  ASSERT_TRUE(cluster.WaitForAgreement());
-  const std::string backup = Backup(cluster, 1);
-  for (int node = 1; node <= 3; ++node) ASSERT_EQ(cluster.Terminate(node), 0);
-  LoseLog(cluster, 1);
-  const std::vector<std::string> commands = CommandsIn(PrintedBy(cluster, 1));
-  ASSERT_THAT(commands, SizeIs(4));
-  Run(commands[0]);
-  StartServer(With(commands[3], backup));
-  EXPECT_TRUE(Eventually([&] { return cluster.Get(1, "k").Field("value") == "last value"; }));
-}
-
-TEST_F(Remedy, PrintedCommandsRestoreSingleNodeClusterFromBackup) {
+TEST_F(Remedy, NoPrintedCommandFoundsACluster) {
   TestCluster cluster(1);
   cluster.Start(1);
   ASSERT_TRUE(cluster.WaitForLeader());
-  ASSERT_EQ(cluster.Put(1, "k", "last value").status, 200);
-  const std::string backup = Backup(cluster, 1);
   ASSERT_EQ(cluster.Put(1, "k", "in no snapshot").status, 200);
   ASSERT_EQ(cluster.Terminate(1), 0);
   CorruptLastEntry(cluster.Wal(1));
-  const std::vector<std::string> commands = CommandsIn(PrintedBy(cluster, 1));
-  ASSERT_THAT(commands, SizeIs(4));
-  Run(commands[0]);
-  StartServer(With(commands[3], backup));
-  EXPECT_TRUE(Eventually([&] { return cluster.Get(1, "k").Field("value") == "last value"; }));
+
+  const std::string printed = PrintedBy(cluster, 1);
+  EXPECT_THAT(CommandsIn(printed),
+              ::testing::ElementsAre(HasSubstr("mv "), HasSubstr(" member replace "), HasSubstr(" -join ")));
+  EXPECT_THAT(printed, HasSubstr("recovery.md#a-lost-majority"));
 }
 
 }  // namespace

@@ -7,15 +7,9 @@
 namespace raftly {
 namespace {
 
-using namespace std::chrono_literals;
-
 // A request of the first cluster reaches its founder, which has lost its directory.
 struct Founder {
-  bool Refuses(Time at = {}) const {
-    FounderGuard guard(may_found);
-    guard.OnMisdirected(header, own, members, last, Time{});
-    return guard.RefusesClients(at);
-  }
+  bool Refuses() const { return FounderGuard(may_found).ShowsSecondCluster(header, own, members, last); }
 
   bool may_found = true;
   MessageHeader header{.cluster_id = "first", .to = "a", .incarnation = "peer", .to_incarnation = "old"};
@@ -24,10 +18,7 @@ struct Founder {
   Index last{3};
 };
 
-TEST(FounderGuard, RefusesUntilTheRequestsEnd) {
-  EXPECT_TRUE(Founder().Refuses(Time(29s)));
-  EXPECT_FALSE(Founder().Refuses(Time(30s)));
-}
+TEST(FounderGuard, RecognizesARequestOfTheFirstCluster) { EXPECT_TRUE(Founder().Refuses()); }
 
 TEST(FounderGuard, IgnoresOtherCases) {
   const auto refuses_after = [](auto change) {

@@ -9,6 +9,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/clock.h"
+#include "base/net/node_certificate.h"
 #include "tests/support/certificates.h"
 #include "tests/support/process.h"
 
@@ -95,6 +96,24 @@ TEST_F(CertificatesInUse, IntermediateIsFoundInEitherFileForPeersAndForHttps) {
 
 TEST_F(CertificatesInUse, CertificateOfAnUnlistedAuthorityIsRefused) {
   EXPECT_THAT(Describe(old_, "", root_.certificate()), ::testing::ElementsAre(::testing::HasSubstr("does not trust")));
+}
+
+TEST(OwnCertificate, EveryAuthorityInTheChainMustPermitTheUse) {
+  const test::TemporaryDirectory directory;
+  const TlsFiles files{
+      {"cert", directory.path() + "/cert"}, {"key", directory.path() + "/key"}, {"ca", directory.path() + "/ca"}};
+  const test::Authority root("root");
+  test::WriteFile(files.ca_certificates.path, root.certificate());
+  for (const std::string usage : {"serverAuth,clientAuth", "serverAuth", "clientAuth"}) {
+    SCOPED_TRACE(usage);
+    const test::Authority intermediate("intermediate", 7200, &root, usage);
+    const test::Signed own = intermediate.Sign({.names = "URI:raftly:a,DNS:a"});
+    test::WriteFile(files.certificate.path, own.certificate + intermediate.certificate());
+    test::WriteFile(files.key.path, own.key);
+    EXPECT_EQ(ReadTlsFilesOfNode(files, "a").ok(), usage == "serverAuth,clientAuth");
+    EXPECT_EQ(ReadHttpsFilesOfNode(files, "a", root.certificate()).ok(), usage != "clientAuth");
+    EXPECT_EQ(ReadHttpsFilesOfNode(files, "a", /*authorities=*/"").ok(), usage != "clientAuth");
+  }
 }
 
 }  // namespace

@@ -22,10 +22,11 @@ TEST(RemedyCommand, KeepsEmptyValuesAndValuesNamedLikeFlags) {
   Options options;
   options.id = "join";
   options.data_dir = kDirectory;
+  options.grpc.port = 7001;
   options.http_peers[options.id] = options.http;
   options.flags = {{"id", "join"}, {"peers", ""}, {"http-peers", "join=:8001"}, {"allowed-hosts", ""}};
   EXPECT_THAT(RemedyFor(absl::DataLossError("damaged"), options),
-              HasSubstr("  raftly-server -id=join -allowed-hosts='' -restore BACKUP"));
+              HasSubstr("  raftly-server -id=join -allowed-hosts='' -initial-cluster-state=existing -join"));
 }
 
 TEST(RemedyCommand, OmitsClusterFlagsOfFileAndEnvironment) {
@@ -35,7 +36,7 @@ TEST(RemedyCommand, OmitsClusterFlagsOfFileAndEnvironment) {
   ASSERT_TRUE(options.ok()) << options.status();
   EXPECT_THAT(RemedyFor(absl::DataLossError("damaged"), *options),
               HasSubstr("  env -u RAFTLY_CONFIG -u RAFTLY_HTTP_PEERS raftly-server -id=a -grpc-addr=:1 -http-addr=:2 "
-                        "-restore BACKUP"));
+                        "-initial-cluster-state=existing -join"));
 }
 
 class DataDirToolsTest : public ::testing::Test {

@@ -60,7 +60,7 @@ class NodeLoggerTest : public testing::Test {
  private:
   LogPipe pipe_;
   Logger log_{"a", LogLevel::kDebug, pipe_.write_end()};
-  NodeLogger logger_{log_};
+  NodeLogger logger_{log_, {}};
   Time now_{};
 };
 

@@ -116,7 +116,7 @@ TEST(Options, EveryErrorNamesTheFlagAndTheValue) {
       {good + "-peers =:7002", {"-peers", "=:7002", "empty"}},
       {good + "-peers node2=host", {"-peers", "node2=host"}},
       {good + "-peers node2=:7002,node2=:7003", {"-peers", "node2=:7003", "twice"}},
-      {good + "-peers node1=:7002", {"-peers", "node1", "this node"}},
+      {good + "-peers node1=:17001,node2=:7002 -join :8002", {"-join", "use -peers=node1=localhost:17001"}},
       {"-id node1 -grpc-addr :7001 -http-addr :8001 -peers node2=localhost:7001",
        {"-peers", "node2=localhost:7001", "own"}},
       {good + "-inspect=", {"-inspect", "empty"}},

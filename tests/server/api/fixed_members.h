@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/net/address.h"
 #include "raftly/types.h"
-#include "server/http/address.h"
 
 namespace raftly {
 

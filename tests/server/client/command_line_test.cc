@@ -37,6 +37,7 @@ TEST(CommandLine, ParsesServerAddresses) {
     EXPECT_EQ(endpoint->tls, text[4] == 's');
   }
   EXPECT_EQ(client::ParseEndpoint(":8001")->address, (Address{"", 8001}));
+  EXPECT_EQ(client::ParseEndpoint("https://host")->address, (Address{"host", 443}));
   for (const char* text : {"", "host", "host:", "http://", "https://", "host:1/path"}) {
     EXPECT_FALSE(client::ParseEndpoint(text).ok()) << text;
   }

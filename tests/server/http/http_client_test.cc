@@ -38,7 +38,7 @@ TEST(SendToNode, RequestIsNotRepeatedIfATlsConnectionClosesJustAfterIt) {
   });
 
   const TlsMaterial trust{.ca_certificates = authority.certificate()};
-  const auto client = NewHttpClient({"127.0.0.1", LocalPort(listener)}, &trust).value();
+  const auto client = NewHttpClient({"127.0.0.1", LocalAddress(listener).port}, &trust).value();
   httplib::Request request;
   request.method = "POST";
   request.path = "/";

@@ -301,6 +301,8 @@ class _Endpoint:
         url = urlsplit(text if "://" in text else "http://" + text)
         try:
             port = url.port
+            if port is None and "://" in text and url.hostname and not url.netloc.endswith(":"):
+                port = 443 if url.scheme == "https" else 80
         except ValueError:
             port = None
         if url.scheme not in ("http", "https") or not port or url.path not in ("", "/") or url.query or url.username:

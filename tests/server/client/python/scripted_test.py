@@ -33,6 +33,12 @@ class Arguments(unittest.TestCase):
         with mock.patch("ssl.SSLContext.load_verify_locations"):
             self.assertRaisesRegex(raftly.Error, "https://", raftly.Client, ["https://node1:1", "node2:1"], ca="ca.crt")
 
+    def test_url_without_a_port_has_that_of_its_scheme(self):
+        for url, port in [("https://host", 443), ("http://host/", 80)]:
+            with mock.patch("socket.create_connection", side_effect=OSError) as connect:
+                self.assertRaises(raftly.Error, raftly.Client([url], deadline=1).get, "k")
+            self.assertEqual(connect.call_args.args[0], ("host", port))
+
     def test_lease_that_is_none_is_not_dropped(self):
         with ScriptedServer(SUM) as server, raftly.Client([server.address], deadline=LONG) as client:
             client.put("k", "v", lease=None)

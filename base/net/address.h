@@ -17,12 +17,22 @@ struct Address {
   bool operator==(const Address&) const = default;
 };
 
-// Parses "host:port", with a port from 1 to 65535. Returns InvalidArgument if `text` is malformed. The error message
-// does not include `text`.
+// Parses "host:port", with a port from 1 to 65535. Every address from a user or a peer passes through this function.
+// Returns InvalidArgument if `text` is malformed. The error message does not include `text`.
 absl::StatusOr<Address> ParseAddress(std::string_view text);
+
+// Takes an address apart without judging it, because it is stored already or comes from the system. The port is -1 if
+// there is none from 0 to 65535.
+Address SplitAddress(std::string_view text);
+
+// Returns the same text for all spellings of a host: a name in lower case, or the shortest form of an IP address.
+std::string CanonicalHost(const std::string& host);
 
 // True for "localhost", "::1" and 127.0.0.0/8.
 bool IsLoopback(const std::string& host);
+
+// Whether `host` stands for all interfaces. True for an empty host too.
+bool IsWildcardHost(const std::string& host);
 
 // Whether a connection to `address` certainly stays on this machine, so that it needs no encryption.
 inline bool StaysOnThisMachine(const Address& address) { return address.host.empty() || IsLoopback(address.host); }

@@ -1,0 +1,26 @@
+// Turns a Cure into a shell command that an operator can run as it is.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "raft/membership/cure.h"
+
+namespace raftly {
+
+std::string ShellQuoted(const std::string& argument);
+
+// What this node's flags say about the cluster.
+struct Advisor {
+  // Returns a call of raftly-client that goes to some of `members`, or of raftly-server -recover. Requires: the cure
+  // does not start a node.
+  std::string CommandFor(const Cure& cure, const std::map<NodeId, Member>& members) const;
+
+  std::map<NodeId, Member> given = {};  // the addresses in -peers and -http-peers
+  std::string data_dir = {};
+  bool https = false;
+  std::string ca_file = {};
+  bool needs_token = false;
+};
+
+}  // namespace raftly

@@ -1,0 +1,119 @@
+#include "server/api/health/member_problems.h"
+
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "raft/storage/member_addresses.h"
+
+namespace raftly {
+namespace {
+
+constexpr char kAddressDocs[] = "docs/operations/members.md#change-an-address";
+constexpr char kLostDirectoryDocs[] = "docs/operations/recovery.md#a-lost-data-directory";
+
+}  // namespace
+
+MemberProblems::MemberProblems(const ClusterObservation& seen, const Reports& reports, NodeId leader_id,
+                               const NodeReport* leader)
+    : seen_(seen),
+      reports_(reports),
+      leader_id_(std::move(leader_id)),
+      stored_(BuildMembers(seen.configuration, seen.members)) {
+  if (leader == nullptr) return;
+  // This node may be the one that the leader's entries do not reach.
+  for (const auto& [id, peer] : leader->peers) stored_.nodes[id] = {peer.grpc, peer.http};
+}
+
+// A member knows its gRPC address best. This node's flags may be out of date, so they count only for a member that has
+// never answered at its stored HTTP address.
+std::map<NodeId, Member> MemberProblems::BetterAddresses() const {
+  std::map<NodeId, Member> known = seen_.advisor.given;
+  for (const auto& [id, node] : seen_.nodes) {
+    if (node.report && id != seen_.self) known.erase(id);
+  }
+  for (const auto& [id, report] : reports_) known[id].peer_address = report->grpc;
+  return DifferingAddresses(stored_, known);
+}
+
+std::optional<Member> MemberProblems::BetterAddressesOf(const NodeId& id) const {
+  const std::map<NodeId, Member> better = BetterAddresses();
+  if (leader_id_.empty() || !better.contains(id)) return std::nullopt;
+  std::map<NodeId, Member> future = stored_.nodes;
+  future[id] = better.at(id);
+  return CheckMemberAddresses(future).ok() ? std::optional(better.at(id)) : std::nullopt;
+}
+
+std::string MemberProblems::CommandToReplace(const NodeId& id, const Member& addresses) const {
+  return seen_.advisor.CommandFor(ReplaceByItself(stored_, id, addresses), stored_.nodes);
+}
+
+std::optional<HealthProblem> MemberProblems::ExplainSilence(const NodeId& id) const {
+  const Member& stored = stored_.nodes.at(id);
+  if (reports_.at(id)->lost_directory) {
+    HealthProblem problem{
+        .kind = "directory_lost",
+        .node = id,
+        .title = id + " has lost its data directory",
+        .evidence = id + " runs on an empty directory, but the cluster knows it with an older one. It does not vote.",
+        .action = "Start it on the old directory if that still exists. Otherwise replace it as a member."};
+    if (leader_id_.empty()) {
+      problem.action += " That needs a leader, so start the other voters. For a fresh start, stop all nodes first.";
+      problem.docs = "docs/operations/recovery.md#a-lost-majority";
+    } else {
+      problem.docs = kLostDirectoryDocs;
+      problem.command = CommandToReplace(id, stored);
+    }
+    return problem;
+  }
+  const std::optional<Member> better = BetterAddressesOf(id);
+  if (!better || better->peer_address == stored.peer_address) return std::nullopt;
+  return HealthProblem{
+      .kind = "address_wrong",
+      .node = id,
+      .title = id + " does not answer at its stored address",
+      .evidence = absl::StrCat("The leader calls ", id, " at ", stored.peer_address, ", but ", id, " expects calls at ",
+                               better->peer_address, "."),
+      .action = absl::StrCat("If ", better->peer_address, " is right, store it. Flags do not change a stored address."),
+      .docs = kAddressDocs,
+      .command = CommandToReplace(id, *better)};
+}
+
+void MemberProblems::NameAddresses(HealthProblem& problem) const {
+  const std::string& kind = problem.kind;
+  if ((kind == "no_quorum" || kind == "no_leader") && leader_id_.empty()) {
+    const std::map<NodeId, Member> better = BetterAddresses();
+    if (HasQuorum(stored_.configuration, [&](const NodeId& id) { return !better.contains(id); })) return;
+    problem.action +=
+        " If the nodes have moved to the addresses in the flags, stop all, and run the command for each data "
+        "directory.";
+    problem.docs = "docs/operations/recovery.md#all-addresses-have-changed";
+    problem.command = seen_.advisor.CommandFor({.kind = Cure::Kind::kChangeAddresses, .nodes = better}, {});
+    return;
+  }
+
+  const bool grpc_fails = kind == "node_unreachable" || kind == "not_acknowledging" || kind == "leader_unreachable";
+  const bool http_fails = kind == "node_unreachable" || kind == "no_report";
+  const NodeId& id = kind == "leader_unreachable" ? leader_id_ : problem.node;
+  if (!(grpc_fails || http_fails) || !stored_.nodes.contains(id)) return;
+  const auto observed = seen_.nodes.find(id);
+  if (observed != seen_.nodes.end() && observed->second.other_cluster) {
+    problem.action =
+        absl::StrCat("Stop that node first. If it is ", id, " on a new data directory, follow the manual.");
+    problem.docs = kLostDirectoryDocs;
+    return;
+  }
+  const Member& stored = stored_.nodes.at(id);
+  const std::string& failing = grpc_fails ? stored.peer_address : stored.client_address;
+  if (!failing.empty()) absl::StrAppend(&problem.evidence, " The stored address of ", id, " is ", failing, ".");
+
+  Member better = BetterAddressesOf(id).value_or(stored);
+  if (!grpc_fails) better.peer_address = stored.peer_address;
+  if (!http_fails) better.client_address = stored.client_address;
+  if (better == stored) return;
+  absl::StrAppend(&problem.action, " If ", id, " runs at ", better.peer_address, " and ", better.client_address,
+                  ", store these addresses.");
+  problem.docs = kAddressDocs;
+  problem.command = CommandToReplace(id, better);
+}
+
+}  // namespace raftly

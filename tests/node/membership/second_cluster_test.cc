@@ -1,0 +1,54 @@
+// A node with a new data directory is called by the cluster that knows its old one.
+#include "gtest/gtest.h"
+#include "tests/node/scripted_node.h"
+#include "tests/support/faulty_files.h"
+
+namespace raftly::testing {
+namespace {
+
+using namespace std::chrono_literals;
+
+NodeConfig EmptyNodeWith(std::vector<NodeId> peers) {
+  return {.core = {.self = "a", .peers = std::move(peers)},
+          .members_may_change = true,
+          .data_dir = "data",
+          .fresh_ids = {.cluster_id = UniqueId(2, 2)}};
+}
+
+Inquiry CallOfTheFirstCluster() {
+  return {.from = "b", .header = {.cluster_id = UniqueId(1, 1), .to = "a", .to_incarnation = UniqueId(3, 3)}};
+}
+
+TEST(SecondCluster, FounderRefusesClientsLongAfterTheLastCall) {
+  FaultyFiles files;
+  ScriptedNode a(EmptyNodeWith({}), files);
+  ASSERT_TRUE(a.node.Start().ok());
+  a.loop.Advance(1s);
+  ASSERT_TRUE(a.node.status().ready);
+  a.transport.Deliver(CallOfTheFirstCluster());
+  a.loop.Advance(1h);
+  EXPECT_FALSE(a.node.CheckServesClients().ok());
+}
+
+TEST(SecondCluster, EmptyNodeGivesUpItsVoteUntilItRestarts) {
+  FaultyFiles files;
+  for (const bool is_called : {true, false}) {
+    ScriptedNode a(EmptyNodeWith({"b", "c"}), files);
+    bool campaigns = false;
+    a.transport.peers = [&](const Request& request, ReplyFn) {
+      campaigns |= std::holds_alternative<VoteRequest>(request);
+    };
+    ASSERT_TRUE(a.node.Start().ok());
+    if (is_called) a.transport.Deliver(CallOfTheFirstCluster());
+    // The new term makes the node write its state.
+    a.transport.Deliver(VoteRequest{.term = Term{5}, .candidate = "c"});
+    a.loop.Advance(10min);
+    EXPECT_EQ(a.node.status().may_vote, !is_called);
+    EXPECT_EQ(campaigns, !is_called);
+    a.node.Stop([] {});
+    a.loop.Advance(1s);
+  }
+}
+
+}  // namespace
+}  // namespace raftly::testing
