@@ -28,6 +28,7 @@ absl::Status CopyState(FileSystem& files, RaftNode& node, const std::string& pat
                        absl::FunctionRef<bool()> is_wanted) {
   const absl::StatusOr<std::unique_ptr<File>> copy = files.Open(path);
   if (!copy.ok()) return copy.status();
+  const uint64_t device = files.Space(path).value_or(SpaceInfo{}).device;
   auto stream =
       AwaitWhile<std::unique_ptr<SnapshotStream>>(is_wanted, [&](auto done) { node.StreamSnapshot(std::move(done)); });
   if (!stream.ok()) return stream.status();
@@ -38,6 +39,7 @@ absl::Status CopyState(FileSystem& files, RaftNode& node, const std::string& pat
     });
     if (!chunk.ok()) return chunk.status();
     // The backup may share its disk with a node.
+    (*stream)->NoteCopy(device, offset + chunk->data.size());
     absl::Status status = CheckFreeSpace(files, path, kFreeMarginBytes, chunk->data.size());
     if (status.ok()) status = (*copy)->WriteAt(offset, chunk->data.view());
     if (!status.ok()) return status;

@@ -8,6 +8,12 @@ namespace {
 // How many of 1000 calls end in a crash. A run has thousands of batches, dozens of syncs and a few loads.
 constexpr uint32_t kCrashesInApply = 1, kCrashesInSync = 20, kCrashesInLoad = 150;
 
+class BusyExporter : public StateExporter {
+ public:
+  bool Read(size_t, std::string&) override { return false; }
+  absl::Status Verify() const override { return absl::UnavailableError("the simulator lets Save fail"); }
+};
+
 }  // namespace
 
 class CheckedMachine::Exporter : public StateExporter {
@@ -58,6 +64,7 @@ class CheckedMachine::Importer : public StateImporter {
   }
   absl::Status Finish() override {
     if (owner_.before_load_) owner_.before_load_();
+    owner_.before_call_(Call::kLoad);
     return Check("Finish",
                  owner_.Interruptible("Load", kCrashesInLoad, [&] { return inner_ ? inner_->Finish() : Missing(); }));
   }
@@ -95,6 +102,7 @@ absl::Status CheckedMachine::ApplyBatch(std::span<const Entry> entries, std::spa
 }
 
 absl::Status CheckedMachine::Sync() {
+  before_call_(Call::kSync);
   return Require(Interruptible("Sync", kCrashesInSync, [&] { return machine_.Sync(); }));
 }
 
@@ -120,7 +128,10 @@ uint64_t CheckedMachine::MeasureSnapshot() {
   return snapshot.size();
 }
 
-std::unique_ptr<StateExporter> CheckedMachine::Save() { return std::make_unique<Exporter>(*this); }
+std::unique_ptr<StateExporter> CheckedMachine::Save() {
+  if (before_call_(Call::kSave)) return std::make_unique<BusyExporter>();
+  return std::make_unique<Exporter>(*this);
+}
 
 std::unique_ptr<StateImporter> CheckedMachine::Load(uint32_t version, Index at) {
   return std::make_unique<Importer>(*this, version, at);

@@ -25,6 +25,10 @@ class CheckedMachine : public RawStateMachine {
   void StretchSnapshots() { stretches_snapshots_ = true; }
   // `action` runs whenever a snapshot is about to replace the state.
   void BeforeLoad(std::function<void()> action) { before_load_ = std::move(action); }
+  // `hook` runs before each of these calls. If it returns true for kSave, that export fails.
+  enum class Call { kSync, kSave, kLoad };
+  void BeforeCall(std::function<bool(Call)> hook) { before_call_ = std::move(hook); }
+
   // Opens the state machine's files. While `may_crash` returns true, a crash may interrupt Apply, Sync and Load.
   void OpenWithCrashes(std::shared_ptr<CrashingStorage> storage, std::function<bool()> may_crash);
   // After an error, the state machine has no state, and none of its methods may be called.
@@ -60,6 +64,7 @@ class CheckedMachine : public RawStateMachine {
   absl::Status open_status_;
   std::function<bool()> may_crash_;
   std::function<void()> before_load_;
+  std::function<bool(Call)> before_call_ = [](Call) { return false; };
   bool stretches_snapshots_ = false;
 };
 

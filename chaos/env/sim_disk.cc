@@ -9,7 +9,7 @@
 namespace raftly {
 namespace {
 
-constexpr uint64_t kSector = 512;
+constexpr uint64_t kSector = SimDisk::kSectorBytes;
 // The operating system reads whole pages, so an unreadable sector hides the rest of its page from a recovering node.
 constexpr uint64_t kPage = 4096;
 
@@ -32,6 +32,12 @@ class SimDisk::OpenFile : public File {
     }
     if (!disk_.CanGrow(*inode_, offset + data.size())) {
       return absl::InternalError(disk_.NoteFailure(Failure::kNoSpace, path_, "write"));
+    }
+    // To change a part of a page, the operating system must first read the rest.
+    for (const uint64_t edge : {offset, offset + data.size()}) {
+      const auto bad = inode_->unreadable.lower_bound(edge / kPage * kPage);
+      if (edge % kPage != 0 && bad != inode_->unreadable.end() && *bad / kPage == edge / kPage)
+        return absl::InternalError(disk_.NoteFailure(Failure::kInputOutput, path_, "write"));
     }
     Record(*inode_, {.offset = offset, .data = std::string(data)});
     disk_.uncharged_bytes_ += data.size();

@@ -52,10 +52,13 @@ class SimDisk : public FileSystem {
     kFlippedBit,
     kZeroedSector,
     kGarbledSector,
-    kUnreadableSector,  // reads fail until the file is deleted, or truncated so that it no longer contains the sector
-    kShortened,         // the file ends at the offset
-    kDeleted,           // a process that has the file open can still write to it
+    // Reads fail until the file is deleted, or truncated before the sector. So do writes into a part of its page.
+    kUnreadableSector,
+    kShortened,  // the file ends at the offset
+    kDeleted,    // a process that has the file open can still write to it
   };
+
+  static constexpr uint64_t kSectorBytes = 512;
 
   SimDisk(DiskSettings settings, uint64_t seed) : settings_(settings), random_(seed) {}
 

@@ -36,7 +36,9 @@ void SimScheduler::RunNext() {
     slots_[event.slot] = nullptr;
     free_slots_.push_back(event.slot);
     if (event.target != nullptr) {
+      running_ = event.target;
       event.target->Deliver(std::move(task));
+      running_ = nullptr;
     } else {
       task();
     }
@@ -77,6 +79,12 @@ void SimExecutor::Post(Task task) {
     backlog_.push_back(std::move(task));
     return;
   }
+  if (SimExecutor* caller = scheduler_.running_; caller != nullptr && caller->blocked()) {
+    const auto place =
+        caller->backlog_.begin() + static_cast<std::ptrdiff_t>(caller->backlog_head_ + caller->postponed_++);
+    caller->backlog_.insert(place, [this, task = std::move(task)]() mutable { Post(std::move(task)); });
+    return caller->WakeAt(caller->blocked_until_);
+  }
   last_ready_ = std::max(last_ready_, scheduler_.now() + Latency());
   scheduler_.Add(last_ready_, actor_, this, std::move(task));
 }
@@ -89,7 +97,7 @@ void SimExecutor::PostAt(Time time, Task task) {
 void SimExecutor::Deliver(Task&& task) {
   if (dying_) return;
   if (task) {
-    if (!paused_ && !Waiting() && service_time_ == nullptr) return task();
+    if (!paused_ && !blocked() && !Waiting() && service_time_ == nullptr) return task();
     const bool first = !Waiting();
     backlog_.push_back(std::move(task));
     if (first && !paused_) WakeAt(scheduler_.now() + (service_time_ == nullptr ? Duration(0) : service_time_()));
@@ -97,6 +105,7 @@ void SimExecutor::Deliver(Task&& task) {
   }
   wake_posted_ = false;
   if (paused_ || !Waiting()) return;
+  if (blocked()) return WakeAt(blocked_until_);
   TakePendingTask()();
   if (Waiting() && !dying_) WakeAt(scheduler_.now() + (service_time_ == nullptr ? Duration(0) : service_time_()));
 }
@@ -113,6 +122,12 @@ Task SimExecutor::TakePendingTask() {
 void SimExecutor::WakeAt(Time time) {
   if (std::exchange(wake_posted_, true)) return;
   scheduler_.Add(time, actor_, this, nullptr);
+}
+
+void SimExecutor::BlockFor(Duration time) {
+  if (scheduler_.running_ != this) return;
+  if (!blocked()) postponed_ = 0;
+  blocked_until_ = std::max(blocked_until_, scheduler_.now()) + time;
 }
 
 void SimExecutor::Resume() {

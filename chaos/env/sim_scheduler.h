@@ -55,6 +55,8 @@ class SimScheduler {
   void Mix(uint64_t value) { hash_ = (hash_ ^ value) * 0x9fb21c651e98df25 + (hash_ >> 29); }
 
  private:
+  friend class SimExecutor;
+
   struct Event {
     Time time;
     Actor actor;
@@ -71,6 +73,7 @@ class SimScheduler {
   std::vector<Event> queue_;
   std::vector<Task> slots_;  // the events' tasks, kept outside queue_ so that insertions do not move them
   std::vector<uint32_t> free_slots_;
+  SimExecutor* running_ = nullptr;  // the executor of the current event, if it has one
   uint64_t events_ = 0;
   uint64_t hash_ = 0x51ab1e5eed;
   uint64_t countdown_ = 0;  // number of events until countdown_action_ runs; 0: never
@@ -121,6 +124,12 @@ class SimExecutor : public EventLoop {
     clock_.offset += shown - Now();
     return clock_;
   }
+  // Makes the running task take this much longer. What it posts from now on arrives only afterwards. Does nothing
+  // unless
+  // a task of this executor calls it.
+  void BlockFor(Duration time);
+  bool blocked() const { return scheduler_.now() < blocked_until_; }
+
   void Pause() { paused_ = true; }
   void Resume();
 
@@ -155,7 +164,9 @@ class SimExecutor : public EventLoop {
   bool dying_ = false;
   bool discarded_ = false;
   bool wake_posted_ = false;
-  Time last_ready_{};  // when the latest posted task becomes due; later tasks must not run before this time
+  Time blocked_until_{};
+  size_t postponed_ = 0;  // how many tasks the blocked task has posted; they come first in `backlog_`
+  Time last_ready_{};     // when the latest posted task becomes due; later tasks must not run before this time
   std::vector<Task> backlog_;
   size_t backlog_head_ = 0;  // index of the first pending task in `backlog_`
 };

@@ -124,7 +124,7 @@ void ExplainFailure(const ApplicationFactory& application, const RunOptions& opt
         << "\n";
     return;
   }
-  if (failure.after_restore) return;
+  if (failure.in_later_run) return;
   // The simulator rejects some applications before any node has started, so there is no run to show.
   if (failure.time == Duration(0)) return;
   // Runs without progress are not shrunk, because a run with too few operations would also make no progress.

@@ -128,7 +128,7 @@ class SeedRunner {
       const std::string difference = DifferenceOf(seed, result, again);
       if (!difference.empty()) outcome.failure = {seed, ExitCode::kNotDeterministic, difference, result.simulated};
     }
-    if (outcome.failure) outcome.failure->after_restore = result.restored;
+    if (outcome.failure) outcome.failure->in_later_run = result.restored || result.streamed;
     return outcome;
   }
 

@@ -97,7 +97,8 @@ NodeConfig SimCluster::ConfigOf(int node) const {
                                 .low_water_bytes = settings_.wal_reserve / 4,
                                 .delete_reserve_bytes = settings_.wal_reserve / 4,
                                 .segment_bytes = settings_.segment_bytes,
-                                .copy_bytes = settings_.copy_bytes},
+                                .copy_bytes = settings_.copy_bytes,
+                                .sector_bytes = SimDisk::kSectorBytes},
                                settings_.protections);
   return config;
 }

@@ -21,6 +21,7 @@
 #include <string>
 #include <vector>
 
+#include "chaos/checkers/checked_machine.h"
 #include "chaos/checkers/safety_checker.h"
 #include "chaos/env/crashing_storage.h"
 #include "chaos/env/sim_disk.h"
@@ -106,6 +107,13 @@ class SimCluster {
   // with the process. Both calls require up(node).
   void StallApply(int node);
   void ResumeApply(int node);
+  // Lets `choose` decide how long each Sync, Save and Load of a DiskStateMachine takes, and whether a Save fails.
+  struct CallFault {
+    Duration delay{};
+    bool fails = false;
+  };
+  using CallFaults = std::function<CallFault(int node, CheckedMachine::Call)>;
+  void SetCallFaults(CallFaults choose) { call_faults_ = std::move(choose); }
   // Changes the speed of the node's clock. The change persists when the node restarts.
   void SkewClock(int node, int64_t drift_ppm);
   bool up(int node) const { return machines_[node]->run != nullptr; }
@@ -292,6 +300,7 @@ class SimCluster {
   // Node processes that have ended. They are kept because pending timers and callbacks may still refer to them.
   std::vector<std::unique_ptr<NodeRun>> ended_runs_;
   std::function<void(int)> ended_;
+  CallFaults call_faults_;
   std::string cluster_id_;  // the first cluster id that any node reported; all nodes must report the same
   std::string outside_fault_model_;
   std::deque<std::string> recent_queries_;  // of the clients' reads, without duplicates

@@ -191,6 +191,13 @@ void SimCluster::Observer::On(const SnapshotAttempted& event) {
     cluster_.observer_->OnSnapshotTaken(run_.index, event.last_included);
 }
 
+void SimCluster::Observer::On(const StreamFailed& event) {
+  if (!run_.alive) return;
+  cluster_.LogTrace(absl::StrCat(cluster_.id(run_.index), " ends its stream for ",
+                                 event.peer.empty() ? "a backup" : event.peer, ": ", event.why.message()));
+  if (cluster_.observer_ != nullptr) cluster_.observer_->OnStreamFailed(run_.index, event);
+}
+
 void SimCluster::Observer::On(const SnapshotDamaged& event) {
   if (cluster_.machines_[run_.index]->damaged) return;
   cluster_.safety_checker_.ReportViolation({.kind = Violation::kSnapshotCorruptWithoutFault,
@@ -359,6 +366,11 @@ CheckedMachine& SimCluster::NodeRun::OpenMachine(SimCluster& cluster) {
   });
   if (!machine->stored()) return checked_machine;
   cluster.state_is_on_disk_ = true;
+  checked_machine.BeforeCall([this, &cluster](CheckedMachine::Call call) {
+    const CallFault fault = alive && cluster.call_faults_ ? cluster.call_faults_(index, call) : CallFault{};
+    apply.BlockFor(fault.delay);
+    return fault.fails;
+  });
   Machine& host = *cluster.machines_[index];
   checked_machine.OpenWithCrashes(
       std::make_shared<CrashingStorage>(NewSimStorage(host.state_disk.OpenForProcess()), host.state_crashes),

@@ -34,6 +34,7 @@ class SimCluster::Observer : public NodeObserver {
   void On(const RaftEvent& raft);
   void On(const StateLoaded& event);
   void On(const SnapshotAttempted& event);
+  void On(const StreamFailed& event);
   void On(const SnapshotDamaged& event);
   void On(const StateOutdated& event);
   void On(const Corruption& corruption);

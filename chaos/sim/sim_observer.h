@@ -69,6 +69,7 @@ class SimObserver {
   virtual void OnApplied(int /*node*/, const Entry&, const RawStateMachine&) {}
   virtual void OnStateLoaded(int /*node*/, LogPosition, const RawStateMachine&) {}
   virtual void OnSnapshotTaken(int /*node*/, LogPosition) {}
+  virtual void OnStreamFailed(int /*node*/, const StreamFailed&) {}
   virtual void OnCorruption(int /*node*/, const Corruption&) {}
   virtual void OnRepair(int /*node*/, const RepairEvent&) {}
 

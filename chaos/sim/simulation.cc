@@ -14,6 +14,7 @@
 #include "chaos/sim/restores.h"
 #include "chaos/sim/sim_cluster.h"
 #include "chaos/sim/state_files.h"
+#include "chaos/sim/stream_run.h"
 #include "chaos/sim/workload.h"
 
 namespace raftly {
@@ -28,6 +29,8 @@ constexpr int kRounds = 1000;
 // If background work commits entries all the time, followers may never be fully up to date. Such a cluster passes once
 // its members have kept up for this many rounds in a row.
 constexpr int kRoundsOfKeepingUp = 20;
+// One in so many seeds of an application on disk gets a second run for snapshot streams.
+constexpr uint64_t kStreamRunEvery = 3;
 
 // With nullopt, the run has passed.
 void SetViolation(SimulationResult& result, std::optional<Violation> violation) {
@@ -56,6 +59,15 @@ class SimulationRun {
           scheduler_.Stop();
         }) {
     if (options.observer != nullptr) cluster_.SetObserver(options.observer);
+    cluster_.SetCallFaults(
+        [this, random = Random(Mix64(options.seed ^ 0x510ca11))](int node, CheckedMachine::Call call) mutable {
+          const Duration left = Time(settings_.chaos_duration) - scheduler_.now();
+          if (left <= 0s || !random.Chance(call == CheckedMachine::Call::kSync ? 10 : 200))
+            return SimCluster::CallFault{};
+          cluster_.Disturb(node);
+          const Duration delay = std::min(left, random.Between(0s, 2s));
+          return SimCluster::CallFault{delay, random.Chance(500)};
+        });
   }
 
   SimulationResult Go() {
@@ -334,6 +346,18 @@ SimulationResult RunAndRestore(sim::AnyApplication& application, SimulationOptio
   return result;
 }
 
+// The faults of a first run would excuse almost any harm that a stream does. So some seeds test streams by themselves.
+void AddStreamRun(const sim::ApplicationFactory& factory, const SimulationOptions& options, const Settings& settings,
+                  SimulationResult& result) {
+  const StreamPlan plan = StreamPlanOf(options.seed);
+  const StreamResult second = RunStreamPlan(factory, settings, plan, options.trace);
+  result.streamed = true;
+  SetViolation(result, second.violation);
+  if (second.violation) absl::StrAppend(&result.violation, " (in a second run, with ", ToString(plan), ")");
+  result.state_hash = Mix64(result.state_hash ^ second.hash);
+  result.trace.insert(result.trace.end(), second.trace.begin(), second.trace.end());
+}
+
 // Checks the application's initial state, and fits `settings` to the size of its snapshots. Returns a violation if the
 // application cannot be simulated at all.
 std::optional<Violation> PrepareFor(sim::AnyApplication* application, Settings& settings) {
@@ -419,6 +443,9 @@ SimulationResult RunSimulation(const sim::ApplicationFactory& factory, const Sim
   SimulationResult result;
   SetViolation(result, PrepareFor(application.get(), chosen));
   if (!result.first_violation) result = RunAndRestore(*application, options, chosen);
+  if (!result.first_violation && !result.undecided && options.quiet_phase && !chosen.operations &&
+      options.seed % kStreamRunEvery == 0 && application->NewStateMachine()->stored())
+    AddStreamRun(factory, options, chosen, result);
   // If a protection is off, the likely cause is in Raft, so advice about the application would mislead.
   if (options.protections == Protections{} && result.first_violation)
     result.advice = AdviceFor(*result.first_violation);

@@ -150,7 +150,9 @@ class Node {
   // Writes a snapshot to the file `path`, for Restore(). It contains every command that was acknowledged before this
   // call. An existing file is replaced only by a complete and verified backup. Choose a timeout that allows a copy of
   // the state. Fails with FailedPrecondition during another backup to `path`, with DataLoss if the new file is corrupt,
-  // and with ResourceExhausted if the disk of `path` gets short of space, or that of a DiskStateMachine does.
+  // and with ResourceExhausted if the disk of `path` gets short of space, or the node's disk does. Fails with Aborted
+  // if
+  // a late voter needs a snapshot meanwhile, and with Unavailable if DiskStateMachine::Save fails.
   virtual absl::Status Backup(std::string path, Duration timeout) = 0;
   virtual void Backup(std::string path, Duration timeout, Callback<absl::Status> done) = 0;
 

@@ -127,6 +127,8 @@ class DiskStateMachine : public StateMachine {
   // exporter, which must still export the state as it is now.
   //
   // The node calls Sync just before. It destroys the exporter before it calls Sync, Save or Load again.
+  //
+  // An error or exception of Save or its exporter fails only that transfer or backup. DataLoss stops the node.
   virtual absl::StatusOr<Exporter> Save() = 0;
   // Replaces the whole state by a snapshot, and returns its records. `file` names a synced file in the Storage with the
   // bytes that an exporter has produced. The method may rename that file; otherwise the node deletes it afterwards.

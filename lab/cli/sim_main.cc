@@ -42,7 +42,7 @@ void ExplainToRaftDevelopers(const RunOptions& options, SeedFailure& failure, st
       out << "  " << line << "\n";
     }
   }
-  if (options.pages.empty() || failure.after_restore) return;
+  if (options.pages.empty() || failure.in_later_run) return;
   Experiment experiment = ExperimentOf(simulation, failure.time);
   if (options.shrink) {
     if (const auto shrunk = Shrink(experiment, RunExperiment); shrunk.ok()) experiment = shrunk->experiment;

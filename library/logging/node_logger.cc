@@ -378,6 +378,13 @@ void NodeLogger::On(const SnapshotAttempted& event) {
                                {"took_ms", InMilliseconds(event.took)}});
 }
 
+void NodeLogger::On(const StreamFailed& event) {
+  log_.Warn("snapshot for a peer or a backup has ended early",
+            {{"peer", OrNone(event.peer)}, {"reason", std::string(event.why.message())}});
+  if (event.transfers_leadership)
+    log_.Error("the application keeps failing to export its state: transferring leadership");
+}
+
 void NodeLogger::On(const StateOutdated& event) {
   log_.Error("the state machine has lost synced entries: it is rebuilt from the log or from a peer",
              {{"stored_index", absl::StrCat(event.stored.value)}, {"synced_index", absl::StrCat(event.synced.value)}});

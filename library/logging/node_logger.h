@@ -50,6 +50,7 @@ class NodeLogger : public NodeObserver {
   void On(const ApplyResumed& event);
   void On(const RepairEvent& event);
   void On(const SnapshotAttempted& event);
+  void On(const StreamFailed& event);
   void On(const SnapshotDamaged& event);
   void On(const StateOutdated& event);
   void On(const Corruption& corruption);

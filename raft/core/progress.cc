@@ -61,6 +61,7 @@ Progress::Action Progress::Next(Time now, const Log& log) const {
   // snapshot chunk. So wait if the latest chunk is still being read from disk, which sent_at == kNever indicates.
   const bool overdue = now >= probe_deadline_ && !window_.empty() && window_.in_flight().back().sent_at != kNever;
   if (overdue && !IsSilent(now)) return Action::kSendProbe;
+  if (snapshot_ && snapshot_->is_loading() && now >= probe_deadline_ && !IsSilent(now)) return Action::kSendProbe;
   if (now < NextSendTime(log)) return Action::kWait;
   return snapshot_ ? Action::kSendChunk : Action::kSendEntries;
 }
@@ -291,9 +292,8 @@ bool Progress::ChunkAnswered(Time now, const PendingCall& call, const InstallSna
     return true;
   }
   if (snapshot_->stream != 0 && call.id <= snapshot_->began_after) return false;
-  // Continue at the offset that the peer asks for. Exception: if the peer has the whole snapshot but did not install
-  // it, the peer's copy must be invalid, so start again at 0.
-  const uint64_t offset = reply.offset < snapshot_->size ? reply.offset : 0;
+  // Continue at the offset that the peer asks for.
+  const uint64_t offset = reply.offset <= snapshot_->size ? reply.offset : 0;
   if (offset >= call.end_offset) {
     window_.Acknowledge(call.id, offset, AnsweredAt(now, call, reply.processing_time));
     snapshot_->offset = std::max(snapshot_->offset, offset);
@@ -304,8 +304,9 @@ bool Progress::ChunkAnswered(Time now, const PendingCall& call, const InstallSna
     DiscardInFlight();
   }
   // A snapshot transfer makes progress only when it gets further into the file than ever before. If resent chunks
-  // counted too, a transfer that keeps restarting because the file is corrupt would never time out.
-  const bool advances = offset > snapshot_->max_offset;
+  // counted too, a transfer that keeps restarting because the file is corrupt would never time out. A peer that is
+  // loading the snapshot may take as long as it needs.
+  const bool advances = offset > snapshot_->max_offset || offset == snapshot_->size;
   if (advances) {
     snapshot_->max_offset = offset;
     snapshot_->advanced_at = now;

@@ -64,11 +64,6 @@ size_t ProgressTracker::BytesInFlight(Time now) const {
   return bytes;
 }
 
-size_t ProgressTracker::SnapshotTransfers() const {
-  return static_cast<size_t>(
-      std::count_if(begin(), end(), [](const auto& peer) { return peer.second.snapshot_transfer().has_value(); }));
-}
-
 Time ProgressTracker::NetworkSlowSince(Time now) const {
   Time since = Time::min();
   int responding = 0;

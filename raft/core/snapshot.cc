@@ -108,11 +108,11 @@ void RaftCore::On(const ChunkStored& input) {
   if (input.complete && valid && !IsStaleSnapshot(input.last_included.index)) {
     snapshot_ = input.last_included;
     snapshot_size_ = input.size;
-    snapshot_has_state_ = true;
+    snapshot_has_state_ = !input.loaded;
     InstallSnapshot(input);
     out_.events.push_back(SnapshotInstalled{input.last_included, chunk->leader});
   }
-  const InstallSnapshotReply reply{term(), input.offset, input.complete && valid};
+  const InstallSnapshotReply reply{term(), input.complete && !valid ? 0 : input.offset, input.complete && valid};
   // Wait for the disk only if the snapshot is installed, or our term or vote is not durable yet. Otherwise the reply
   // just reports an offset, and must not wait: on a full disk, log writes cannot finish until the snapshot is
   // installed.
@@ -146,7 +146,15 @@ void RaftCore::InstallSnapshot(const ChunkStored& stored) {
 // Starts to send our snapshot to `peer`. Returns false instead if too many peers are already receiving one,
 // or if the node must first open a stream.
 bool RaftCore::BeginSnapshotTransfer(const NodeId& peer, Progress& progress) {
-  if (progress_.SnapshotTransfers() >= config_.limits.snapshot_transfers) return false;
+  // The cluster may need a voter for its majority, so it never waits for learners.
+  const auto competes = [&](const auto& other) {
+    const auto& transfer = other.second.snapshot_transfer();
+    return transfer && !transfer->is_loading() &&
+           (configuration().IsVoter(other.first) || !configuration().IsVoter(peer));
+  };
+  if (static_cast<size_t>(std::count_if(progress_.begin(), progress_.end(), competes)) >=
+      config_.limits.snapshot_transfers)
+    return false;
   if (!snapshot_has_state_) {
     out_.peers_need_stream.insert(peer);
     return false;

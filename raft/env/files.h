@@ -68,6 +68,7 @@ struct FileInfo {
 struct SpaceInfo {
   uint64_t free_bytes = 0;  // for a process without privileges
   uint64_t total_bytes = 0;
+  uint64_t device = 0;  // equal for paths on the same file system
 };
 
 class FileSystem {

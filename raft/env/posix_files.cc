@@ -310,8 +310,10 @@ class PosixFileSystem : public FileSystem {
 
   absl::StatusOr<SpaceInfo> Space(const std::string& path) override {
     struct statvfs disk {};
-    if (statvfs(path.c_str(), &disk) != 0) return ErrorAt(path, "statvfs");
-    return SpaceInfo{uint64_t{disk.f_bavail} * disk.f_frsize, uint64_t{disk.f_blocks} * disk.f_frsize};
+    struct stat info {};
+    if (statvfs(path.c_str(), &disk) != 0 || stat(path.c_str(), &info) != 0) return ErrorAt(path, "statvfs");
+    return SpaceInfo{uint64_t{disk.f_bavail} * disk.f_frsize, uint64_t{disk.f_blocks} * disk.f_frsize,
+                     static_cast<uint64_t>(info.st_dev)};
   }
 
   void DropCache(const std::string& path) override {

@@ -219,6 +219,14 @@ constexpr char kClusterKey[] = "cluster";
 // The file that collects a snapshot until it is complete.
 constexpr char kIncomingFile[] = "raftly-incoming";
 
+// An export changes nothing, so its error fails only that export, unless the application has found corrupt data.
+template <class Function>
+absl::Status CallExport(const char* name, Function function) {
+  absl::Status returned;
+  const absl::Status status = CallUserCode(name, [&] { return returned = function(); });
+  return status.ok() || absl::IsDataLoss(returned) ? status : absl::UnavailableError(status.message());
+}
+
 // A snapshot holds only what the application exports, because the records are a part of its state.
 class DiskAdapter final : public BaseAdapter<DiskStateMachine> {
  public:
@@ -261,7 +269,7 @@ class DiskAdapter final : public BaseAdapter<DiskStateMachine> {
     const auto read = std::make_shared<DiskStateMachine::Exporter>();
     absl::Status status = Sync();
     if (!status.ok()) return std::make_unique<FailedExporter>(status);
-    status = CallUserCode("Save", [&] {
+    status = CallExport("Save", [&] {
       absl::StatusOr<DiskStateMachine::Exporter> exporter = machine_->Save();
       if (!exporter.ok()) return exporter.status();
       *read = *std::move(exporter);
@@ -283,7 +291,7 @@ class DiskAdapter final : public BaseAdapter<DiskStateMachine> {
       if (!*read_) status_ = absl::AbortedError("the state has been replaced meanwhile");
       if (!status_.ok()) return false;
       absl::StatusOr<bool> more;
-      status_ = CallUserCode("the exporter of Save", [&] { return (more = (*read_)(bytes, out)).status(); });
+      status_ = CallExport("the exporter of Save", [&] { return (more = (*read_)(bytes, out)).status(); });
       return status_.ok() && *more;
     }
     absl::Status Verify() const override { return status_; }

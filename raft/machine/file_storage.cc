@@ -1,6 +1,5 @@
 #include "raft/machine/file_storage.h"
 
-#include <map>
 #include <utility>
 #include <vector>
 
@@ -9,6 +8,7 @@
 namespace raftly {
 namespace {
 
+// Keeps no file open between two calls, because a database may delete or rename its files without telling us.
 class FileStorage : public Storage {
  public:
   FileStorage(std::shared_ptr<FileSystem> files, std::string directory, std::string shown_as)
@@ -36,63 +36,44 @@ class FileStorage : public Storage {
   }
 
   absl::Status Write(const std::string& name, uint64_t offset, std::string_view data) override {
-    const absl::StatusOr<OpenFile*> open = Open(name);
-    return open.ok() ? (*open)->file->WriteAt(offset, data) : open.status();
+    const auto file = Open(name);
+    return file.ok() ? (*file)->WriteAt(offset, data) : file.status();
   }
 
   absl::Status Truncate(const std::string& name, uint64_t size) override {
-    const absl::StatusOr<OpenFile*> open = Open(name);
-    return open.ok() ? (*open)->file->Truncate(size) : open.status();
+    const auto file = Open(name);
+    return file.ok() ? (*file)->Truncate(size) : file.status();
   }
 
   absl::Status Sync(const std::string& name) override {
-    const absl::StatusOr<OpenFile*> open = open_.contains(name) ? Open(name) : OpenExisting(name);
-    if (!open.ok()) return open.status();
-    absl::Status status = (*open)->file->Sync();
-    if (status.ok() && !(*open)->name_is_durable) status = files_->SyncDirectory(directory_);
-    (*open)->name_is_durable = status.ok();
-    return status;
+    if (absl::Status exists = Read(name, 0, 1).status(); !exists.ok()) return exists;
+    const auto file = Open(name);
+    const absl::Status status = file.ok() ? (*file)->Sync() : file.status();
+    return status.ok() ? files_->SyncDirectory(directory_) : status;
   }
 
   absl::Status Rename(const std::string& from, const std::string& to) override {
-    open_.erase(from);
-    open_.erase(to);
     const absl::Status status = files_->Rename(PathOf(from), PathOf(to));
     return status.ok() ? files_->SyncDirectory(directory_) : status;
   }
 
   absl::Status Remove(const std::string& name) override {
-    open_.erase(name);
     const absl::Status status = files_->Remove(PathOf(name));
     return status.ok() ? files_->SyncDirectory(directory_) : status;
   }
 
  private:
-  struct OpenFile {
-    std::unique_ptr<File> file;
-    bool name_is_durable = false;
-  };
-
   std::string PathOf(const std::string& name) const { return absl::StrCat(directory_, "/", name); }
 
-  absl::StatusOr<OpenFile*> Open(const std::string& name) {
-    if (const auto found = open_.find(name); found != open_.end()) return &found->second;
+  absl::StatusOr<std::unique_ptr<File>> Open(const std::string& name) {
     if (name.empty() || name.find('/') != name.npos)
       return absl::InvalidArgumentError(absl::StrCat("\"", name, "\" is not a file name"));
-    absl::StatusOr<std::unique_ptr<File>> file = files_->Open(PathOf(name));
-    if (!file.ok()) return file.status();
-    return &(open_[name] = {*std::move(file)});
-  }
-
-  absl::StatusOr<OpenFile*> OpenExisting(const std::string& name) {
-    const absl::Status exists = Read(name, 0, 1).status();
-    return exists.ok() ? Open(name) : exists;
+    return files_->Open(PathOf(name));
   }
 
   const std::shared_ptr<FileSystem> files_;
   const std::string directory_;
   const std::string shown_as_;
-  std::map<std::string, OpenFile> open_;
 };
 
 }  // namespace

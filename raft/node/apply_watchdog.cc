@@ -19,11 +19,12 @@ bool IsReportingVoter(const NodeId& peer, Time now, const RaftCore& core) {
 
 }  // namespace
 
-ApplyWatchdog::Verdict ApplyWatchdog::Check(Time now, Index applied, const RaftCore& core) {
+ApplyWatchdog::Verdict ApplyWatchdog::Check(Time now, Index applied, const RaftCore& core, bool exports) {
   Verdict verdict;
   const bool had_problem = stalled_ || lags_;
   CheckProgress(now, applied, core, verdict);
   UpdateGoal(applied, core);
+  delayed_by_export_ |= exports /*OFF3*/;
   if (had_problem && !stalled_ && !lags_) verdict.events.push_back(ApplyResumed{applied});
   if (now < next_comparison_) return verdict;
   next_comparison_ = now + kComparisonInterval;
@@ -55,6 +56,7 @@ void ApplyWatchdog::UpdateGoal(Index applied, const RaftCore& core) {
   if (applied >= goal_) {
     goal_ = applied < core.commit() ? core.commit() : Index{};
     goal_ends_batch_ = false;
+    delayed_by_export_ &= lags_;
     lags_ = false;
     for (auto& [id, peer] : peers_) peer.ahead_since = kNever;
   }
@@ -80,10 +82,11 @@ void ApplyWatchdog::ComparePeers(Time now, Index applied, const RaftCore& core, 
 // Returns the voter that has applied the most, among those that have been ahead for long enough and can take over.
 NodeId ApplyWatchdog::ChooseSuccessor(Time now, const RaftCore& core) const {
   if (!lags_ || core.transferring_leadership()) return {};
+  const Duration wait = delayed_by_export_ ? std::max(transfer_wait_, kExportTimeout) : transfer_wait_;
   NodeId best;
   Index best_applied;
   for (const auto& [id, peer] : peers_) {
-    if (peer.ahead_since == kNever || now < std::max(peer.ahead_since, last_transfer_) + transfer_wait_) continue;
+    if (peer.ahead_since == kNever || now < std::max(peer.ahead_since, last_transfer_) + wait) continue;
     if (peer.applied <= best_applied || !core.CanTakeOver(id)) continue;
     best = id;
     best_applied = peer.applied;

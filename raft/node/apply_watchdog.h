@@ -22,6 +22,9 @@ class ApplyWatchdog {
   // The wait before a transfer doubles each time. It returns to kTimeout once the node has not lagged for this long.
   static constexpr Duration kCalmPeriod = std::chrono::minutes(10);
 
+  // The wait before a transfer if an export has caused the lag. The next leader would have to repeat that export.
+  static constexpr Duration kExportTimeout = std::chrono::minutes(2);
+
   struct Verdict {
     std::vector<NodeEvent> events = {};
     NodeId transfer_to = {};  // empty: no transfer
@@ -30,7 +33,8 @@ class ApplyWatchdog {
   // Records the applied index from a peer's AppendRequest or AppendReply.
   void OnPeerApplied(const NodeId& peer, Index applied) { peers_[peer].applied = applied; }
   // Call this after each RaftCore::TakeOutput. `applied` is the last entry that this node's state machine has applied.
-  Verdict Check(Time now, Index applied, const RaftCore& core);
+  // For `exports`, see SnapshotDriver::waits_for_application.
+  Verdict Check(Time now, Index applied, const RaftCore& core, bool exports = false);
 
   // Whether entries have been waiting for kTimeout, and the state machine has applied none of them.
   bool stalled() const { return stalled_; }
@@ -57,6 +61,7 @@ class ApplyWatchdog {
   std::map<NodeId, Peer> peers_;
   Time next_comparison_ = Time::min();
   bool lags_ = false;
+  bool delayed_by_export_ = false;  // until the state machine reaches a goal in time again
   Time last_lagged_ = Time::min();
 
   Duration transfer_wait_ = kTimeout;

@@ -746,7 +746,8 @@ void RaftNode::Impl::Apply(Entries committed, Time now) {
 }
 
 void RaftNode::Impl::WatchStateMachine(Time now) {
-  const ApplyWatchdog::Verdict verdict = apply_watchdog_.Check(now, applier_->applied(), *core_);
+  const ApplyWatchdog::Verdict verdict =
+      apply_watchdog_.Check(now, applier_->applied(), *core_, snapshot_driver_->waits_for_application());
   for (const NodeEvent& event : verdict.events) observer_.OnEvent(event);
   if (!verdict.transfer_to.empty()) Enqueue(Input(TransferRequested{{}, verdict.transfer_to, RoleReason::kApplyLags}));
 }
@@ -1311,7 +1312,7 @@ void RaftNode::Impl::StoreChunk(SnapshotChunk chunk) {
       return self->Enqueue(Input(ChunkStored{.call = call, .failed = true}));
     }
     if (stored->complete) {
-      self->snapshot_driver_->OnSnapshotReceived();
+      if (!stored->loaded) self->snapshot_driver_->OnSnapshotReceived();
       stored->configuration = DecodeConfiguration({.type = EntryType::kConfig, .data = Bytes(configuration)});
       self->member_table_.Record(stored->last_included.index, configuration);
       self->OnIdentityLearned(self->identity_.OnSnapshot(stored->last_included.index, configuration));
@@ -1319,6 +1320,8 @@ void RaftNode::Impl::StoreChunk(SnapshotChunk chunk) {
     stored->call = call;
     self->Enqueue(Input(*std::move(stored)));
   };
+  if (!core_->snapshot().index && snapshots_->MayLoadDirectly() /*OFF8*/)
+    return snapshots_->LoadDirectly(std::move(chunk.request), identity_.cluster_id(), on_stored);
   snapshots_->Store(std::move(chunk.request), identity_.cluster_id(), Snapshots::EagerLoad::kEnabled, on_stored);
 }
 

@@ -10,6 +10,7 @@ namespace raftly {
 void SnapshotDriver::Step(const std::set<NodeId>& peers_need_stream, bool idle) {
   MaybeFreeDiskSpace();
   CloseUnusedStream();
+  ApplyTurns(peers_need_stream);
   if (parts_.snapshots->taking() && IsSnapshotUrgent(policy_, parts_.log_sizes.bytes_since_snapshot()))
     parts_.snapshots->StopThrottling();
   if (IsBusy()) return;
@@ -69,6 +70,7 @@ void SnapshotDriver::RequireSnapshotForPeers() {
 }
 
 void SnapshotDriver::BeginSnapshot(bool with_state, bool required, std::vector<SnapshotSchedule::Callback> requests) {
+  waits_for_application_ = parts_.snapshots->state_is_on_disk() && (streamed_last_ || with_state);
   streamed_last_ = false;
   schedule_.OnStarted();
   if (!protections_.durable_snapshot_before_compaction) parts_.disk->CompactTo(parts_.applier->applied());
@@ -76,6 +78,7 @@ void SnapshotDriver::BeginSnapshot(bool with_state, bool required, std::vector<S
       protections_.configuration_in_snapshot ? parts_.identity.SnapshotConfiguration() : std::string();
   auto on_taken = [this, self = shared_from_this(), required,
                    requests = std::move(requests)](absl::StatusOr<Snapshots::Info> taken) mutable {
+    waits_for_application_ = false;
     if (!taken.ok()) {
       schedule_.OnFailed(Now());
       if (required) schedule_.Require(parts_.applier->applied());
@@ -104,7 +107,9 @@ void SnapshotDriver::OnSnapshotTaken(const Snapshots::Info& info) {
   // Compact the log only if automatic snapshots are enabled.
   if (policy_.log_bytes > 0) {
     taken.log_through = log_sizes.CompactionPoint(policy_.keep_bytes);
-    taken.retention_limit = log_sizes.CompactionPoint(MaxRetainedLogBytes(policy_, state_bytes_));
+    // A full disk stops a state on disk, so a slow peer may hold no more of the log than remains free.
+    const uint64_t affordable = std::max(policy_.keep_bytes, info.free_bytes);
+    taken.retention_limit = log_sizes.CompactionPoint(std::min(MaxRetainedLogBytes(policy_, state_bytes_), affordable));
     log_sizes.ForgetBefore(taken.retention_limit);
   }
   if (const std::optional<Index> through = parts_.integrity.TakeSegmentsCoveredBy(info.last_included.index)) {
@@ -175,31 +180,52 @@ void SnapshotDriver::OnLogCompacted(LogCompacted compacted) {
 
 // ---- Streams --------------------------------------------------------------------------------------------------------
 
-// Peers come before backups, because the cluster may need them for its majority.
+void SnapshotDriver::ApplyTurns(const std::set<NodeId>& waiting) {
+  for (const auto& [peer, progress] : parts_.core.progress()) {
+    if (progress.state() == Progress::State::kReplicate && !waiting.contains(peer)) turns_.OnDelivered(peer);
+  }
+  if (!cancel_stream_) return;
+  const absl::Status status = turns_.CheckMayContinue(*reader_, waiting, parts_.core.configuration(), Now());
+  if (!status.ok()) std::exchange(cancel_stream_, nullptr)(status);
+}
+
 void SnapshotDriver::MaybeOpenStream(const std::set<NodeId>& peers) {
-  const auto turn_of = [this](const NodeId& peer) { return next_stream_at_.try_emplace(peer, Now()).first->second; };
-  const auto next = std::ranges::min_element(peers, {}, turn_of);
-  if (next != peers.end() && turn_of(*next) <= Now()) {
-    OpenStream([this, peer = *next](auto stream) { OnPeerStreamOpened(peer, std::move(stream)); });
+  if (const std::optional<NodeId> next = turns_.Next(peers, parts_.core.configuration(), Now())) {
+    OpenStream(*next, [this, peer = *next](auto stream) { OnPeerStreamOpened(peer, std::move(stream)); });
   } else if (!stream_requests_.empty()) {
-    OpenStream(std::move(stream_requests_.front()));
+    OpenStream({}, std::move(stream_requests_.front()));
     stream_requests_.pop_front();
   }
 }
 
-void SnapshotDriver::OpenStream(SnapshotStream::OnOpened on_opened) {
-  streaming_ = streamed_last_ = true;
-  SnapshotStream::Open(parts_.environment, parts_.snapshots, parts_.identity.SnapshotConfiguration(),
-                       std::move(on_opened), [this, self = shared_from_this()] {
-                         streaming_ = false;
-                         if (stopped_) return;
-                         if (peer_stream_) parts_.tell_core(SnapshotStreamFailed{peer_stream_->peer});
-                         parts_.wake();
-                       });
+void SnapshotDriver::OpenStream(const NodeId& reader, SnapshotStream::OnOpened on_opened) {
+  reader_ = reader;
+  streamed_last_ = waits_for_application_ = true;
+  cancel_stream_ = SnapshotStream::Open(
+      parts_.environment, parts_.snapshots, parts_.identity.SnapshotConfiguration(),
+      [self = shared_from_this(),
+       on_opened = std::move(on_opened)](absl::StatusOr<std::unique_ptr<SnapshotStream>> stream) mutable {
+        self->waits_for_application_ = false;
+        on_opened(std::move(stream));
+      },
+      [self = shared_from_this()](const absl::Status& why) { self->OnStreamEnded(why); });
+}
+
+void SnapshotDriver::OnStreamEnded(const absl::Status& why) {
+  const NodeId reader = *std::exchange(reader_, std::nullopt);
+  cancel_stream_ = nullptr;
+  if (stopped_) return;
+  const bool transfers_leadership = turns_.OnEnded(reader, /*export_failed=*/absl::IsUnavailable(why), Now());
+  if (!why.ok()) {
+    parts_.snapshots->observer().OnEvent(StreamFailed{reader, why, transfers_leadership});
+    schedule_.Expedite();
+  }
+  if (peer_stream_) parts_.tell_core(SnapshotStreamFailed{peer_stream_->peer});
+  if (transfers_leadership) parts_.tell_core(TransferRequested{});
+  parts_.wake();
 }
 
 void SnapshotDriver::OnPeerStreamOpened(const NodeId& peer, absl::StatusOr<std::unique_ptr<SnapshotStream>> stream) {
-  next_stream_at_[peer] = Now() + policy_.retry;
   if (stopped_ || !stream.ok()) return;
   // A term has only one leader, so no two streams get the same id.
   const uint64_t id = (parts_.core.term().value << 32) + ++streams_opened_;
@@ -214,13 +240,9 @@ const Progress::SnapshotTransfer* SnapshotDriver::TransferOfStream() const {
 }
 
 void SnapshotDriver::CloseUnusedStream() {
-  if (const Progress::SnapshotTransfer* transfer = TransferOfStream()) {
-    state_bytes_ = std::max(state_bytes_, transfer->offset);
-    // A broken stream must begin again, which is expensive. So pause after it.
-    next_stream_at_[peer_stream_->peer] = Now() + policy_.retry;
-  } else {
-    peer_stream_.reset();
-  }
+  const Progress::SnapshotTransfer* transfer = TransferOfStream();
+  if (transfer != nullptr) state_bytes_ = std::max(state_bytes_, transfer->offset);
+  if (transfer == nullptr || transfer->is_loading()) peer_stream_.reset();
 }
 
 void SnapshotDriver::ReadChunk(const NodeId& peer, const InstallSnapshotRequest& chunk, uint64_t bytes,

@@ -1,6 +1,6 @@
 // Decides what a node does with its state besides applying entries: when it takes a snapshot, when it streams the state
 // to a peer or a backup, and which snapshots and log segments it deletes. Only one snapshot or stream runs at a time,
-// because a state on disk cannot be synced during an export.
+// because a state on disk cannot be synced during an export. raft/state/stream_rules.h has the rules for streams.
 //
 // A state in memory is sent from its snapshot file. A state on disk is streamed, and its snapshots normally have only a
 // header. It has a full snapshot just after it was received, or while a peer repairs its directory from it.
@@ -24,6 +24,7 @@
 #include "raft/state/log_sizes.h"
 #include "raft/state/snapshot_schedule.h"
 #include "raft/state/snapshot_stream.h"
+#include "raft/state/stream_rules.h"
 
 namespace raftly {
 
@@ -52,6 +53,10 @@ class SnapshotDriver : public std::enable_shared_from_this<SnapshotDriver> {
   // Fails all waiting requests.
   void Stop();
 
+  // Whether the application is in a call that an export has caused: its Sync and Save, or the Sync that it has
+  // postponed.
+  bool waits_for_application() const { return waits_for_application_; }
+
   // See the functions of the same names in RaftNode.
   void TakeSnapshot(SnapshotSchedule::Callback done) { schedule_.AddRequest(std::move(done)); }
   void StreamSnapshot(SnapshotStream::OnOpened done) { stream_requests_.push_back(std::move(done)); }
@@ -76,7 +81,7 @@ class SnapshotDriver : public std::enable_shared_from_this<SnapshotDriver> {
     std::unique_ptr<SnapshotStream> stream;
   };
 
-  bool IsBusy() const { return streaming_ || parts_.snapshots->taking(); }
+  bool IsBusy() const { return reader_ || parts_.snapshots->loading() || parts_.snapshots->taking(); }
   Time Now() const { return parts_.environment.loop.Now(); }
 
   void MaybeTakeSnapshot(bool idle);
@@ -89,7 +94,9 @@ class SnapshotDriver : public std::enable_shared_from_this<SnapshotDriver> {
   void KeepOnlySnapshot(Index snapshot);
 
   void MaybeOpenStream(const std::set<NodeId>& peers);
-  void OpenStream(SnapshotStream::OnOpened on_opened);
+  void OpenStream(const NodeId& reader, SnapshotStream::OnOpened on_opened);
+  void OnStreamEnded(const absl::Status& why);
+  void ApplyTurns(const std::set<NodeId>& waiting);
   void OnPeerStreamOpened(const NodeId& peer, absl::StatusOr<std::unique_ptr<SnapshotStream>> stream);
   const Progress::SnapshotTransfer* TransferOfStream() const;
   void CloseUnusedStream();
@@ -109,11 +116,13 @@ class SnapshotDriver : public std::enable_shared_from_this<SnapshotDriver> {
   std::optional<Time> keep_full_snapshot_until_;
 
   std::deque<SnapshotStream::OnOpened> stream_requests_;
-  bool streaming_ = false;
+  StreamTurns turns_{policy_};
+  std::optional<NodeId> reader_;  // of the current stream; an empty id for a backup
+  SnapshotStream::Canceller cancel_stream_;
+  bool waits_for_application_ = false;
   bool streamed_last_ = false;  // Streams and snapshots take turns, so that neither starves.
   std::optional<PeerStream> peer_stream_;
   uint64_t streams_opened_ = 0;
-  std::map<NodeId, Time> next_stream_at_;  // The peer with the earliest time is served first.
 };
 
 }  // namespace raftly

@@ -98,6 +98,13 @@ struct SnapshotAttempted {
   Duration took{};
   absl::Status status;
 };
+// A stream for a peer or a backup has ended early (stream_rules.h). On the event loop.
+struct StreamFailed {
+  NodeId peer;  // empty for a backup
+  absl::Status why;
+  bool transfers_leadership = false;
+};
+
 // The node has copied a part of its state for a snapshot, and has applied no entries meanwhile. On the apply executor.
 struct ApplyPaused {
   Duration took{};
@@ -171,7 +178,7 @@ struct FatalError {
 using NodeEvent =
     std::variant<RaftEvent, CallFailed, RequestMisdirected, ClusterIdLearned, IdentityRebuilt, OldCopyFound,
                  DirectoryLost, LogSynced, BatchApplied, ProposalCompleted, ApplyStalled, ApplyLags, ApplyResumed,
-                 SnapshotAttempted, ApplyPaused, StateLoaded, SnapshotRejected, SnapshotDamaged, StateOutdated,
-                 RepairEvent, Corruption, StatesDiffer, ScrubCompleted, FatalError>;
+                 SnapshotAttempted, StreamFailed, ApplyPaused, StateLoaded, SnapshotRejected, SnapshotDamaged,
+                 StateOutdated, RepairEvent, Corruption, StatesDiffer, ScrubCompleted, FatalError>;
 
 }  // namespace raftly

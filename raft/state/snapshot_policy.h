@@ -22,14 +22,15 @@ struct SnapshotPolicy {
   // slice_bytes of the state. The pause is the copying time multiplied by pause_factor, but at most max_pause.
   int pause_factor = 20;
   Duration max_pause = std::chrono::milliseconds(250);
-  uint64_t chunk_bytes = uint64_t{1} << 20;   // the maximum number of snapshot bytes in one message
-  Duration retry = std::chrono::seconds(10);  // pause after a failed snapshot or stream
+  uint64_t chunk_bytes = uint64_t{1} << 20;            // the maximum number of snapshot bytes in one message
+  Duration retry = std::chrono::seconds(10);           // pause after a failed snapshot or stream
+  Duration stream_timeout = std::chrono::seconds(30);  // a stream that nobody reads for this long ends
   // If the state lives on disk, a full snapshot is deleted when nobody has used it for this long.
   Duration keep_unused = std::chrono::seconds(10);
   // How much disk space to set aside, so that a snapshot of up to this size can be saved even if the disk fills up.
   uint64_t reserve_bytes = 0;
-  // A full disk stops a node whose state lives on disk. So it gives up sending, receiving or copying a snapshot when
-  // less than this is free, or less than 5 % of the disk and less than 1 GiB. 0: never.
+  // A full disk stops a node whose state lives on disk. So it gives up receiving or copying a snapshot when
+  // less than this is free, or less than 5 % of the disk and less than 1 GiB. 0: never. For senders, see StreamLimits.
   uint64_t free_margin_bytes = kFreeMarginBytes;
 };
 

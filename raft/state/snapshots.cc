@@ -161,6 +161,11 @@ absl::Status Snapshots::CheckSpace(uint64_t bytes) const {
   return CheckFreeSpace(environment_.files, store_.directory(), policy_.free_margin_bytes, bytes);
 }
 
+std::optional<SpaceInfo> Snapshots::Space() const {
+  const absl::StatusOr<SpaceInfo> disk = environment_.files.Space(store_.directory());
+  return disk.ok() ? std::optional(*disk) : std::nullopt;
+}
+
 void Snapshots::Begin(const std::shared_ptr<SnapshotJob>& job) {
   Describe(job->header);
   if (eager_snapshot_.index <= applier_->position().index)
@@ -193,6 +198,7 @@ void Snapshots::ReadSlice(const std::shared_ptr<SnapshotJob>& job) {
 
 absl::Status Snapshots::VerifyState(const StateExporter& exporter) {
   absl::Status status = exporter.Verify();
+  if (absl::IsUnavailable(status) /*OFF6*/) return status;
   if (!status.ok() && !absl::IsDataLoss(status) && !absl::IsAborted(status)) {
     applier_->Fail(status);
     return status;
@@ -231,6 +237,7 @@ void Snapshots::WriteSlice(const std::shared_ptr<SnapshotJob>& job, const std::s
   absl::StatusOr<Info> outcome = Info{job->header.last_included, 0, {}, job->header.has_state};
   if (status.ok()) {
     outcome->size = job->writer->bytes();
+    if (const auto disk = state_is_on_disk_ ? Space() : std::nullopt) outcome->free_bytes = disk->free_bytes;
   } else {
     outcome = status;
   }
@@ -339,25 +346,31 @@ absl::StatusOr<ChunkStored> Snapshots::AppendChunk(const InstallSnapshotRequest&
   if (stored.offset < chunk.size) return stored;
   const std::unique_ptr<SnapshotStore::Receiver> complete = std::move(receiver_);
   absl::StatusOr<SnapshotHeader> header = complete->Check();
+  if (absl::Status status = CheckReceived(header, chunk.last_included, cluster_id); !status.ok()) return status;
+  if (absl::Status status = complete->Commit().status(); !status.ok()) return status;
+  configuration = header->configuration;
+  stored.complete = true;
+  return stored;
+}
+
+absl::Status Snapshots::CheckReceived(const absl::StatusOr<SnapshotHeader>& header, LogPosition announced,
+                                      const std::string& cluster_id) const {
   if (!header.ok()) return header.status();
-  if (header->last_included != chunk.last_included) {
-    return absl::DataLossError(absl::StrCat("the snapshot of index ", chunk.last_included.index.value, " has term ",
+  if (header->last_included != announced) {
+    return absl::DataLossError(absl::StrCat("the snapshot of index ", announced.index.value, " has term ",
                                             header->last_included.term.value, ", but was announced with term ",
-                                            chunk.last_included.term.value));
+                                            announced.term.value));
   }
   if (absl::Status status = CheckLoadable(*header, format_); !status.ok()) return status;
   if (!header->has_state) return absl::DataLossError("the peer has sent a snapshot without a state");
   const auto snapshot_cluster =
       DecodeClusterId(Entry{.type = EntryType::kConfig, .data = Bytes(header->configuration)});
   if (snapshot_cluster && !cluster_id.empty() && *snapshot_cluster != cluster_id) {
-    return absl::FailedPreconditionError(absl::StrCat("the snapshot of index ", chunk.last_included.index.value,
+    return absl::FailedPreconditionError(absl::StrCat("the snapshot of index ", announced.index.value,
                                                       " belongs to cluster ", *snapshot_cluster,
                                                       ", but this node belongs to ", cluster_id));
   }
-  if (absl::Status status = complete->Commit().status(); !status.ok()) return status;
-  configuration = header->configuration;
-  stored.complete = true;
-  return stored;
+  return absl::OkStatus();
 }
 
 void Snapshots::DiscardReceived() {
@@ -372,6 +385,7 @@ void Snapshots::LoadEagerly(LogPosition at, uint64_t end) {
     return eager_loader_.reset();  // stop loading: the state machine does not need this snapshot any more
   if (!eager_loader_ || eager_snapshot_ != at)
     eager_loader_.emplace(machine_, format_, at.index, "the snapshot received");
+  direct_.reset();
   eager_snapshot_ = at;
   if (eager_loader_->size() >= end) return;
   const auto bytes = store_.ReadReceived(at.index, eager_loader_->size(), end - eager_loader_->size());
@@ -381,6 +395,10 @@ void Snapshots::LoadEagerly(LogPosition at, uint64_t end) {
 void Snapshots::Load(LogPosition at) {
   environment_.apply.Post([self = shared_from_this(), at] {
     if (self->applier_->failed()) return;
+    if (std::exchange(self->loaded_directly_, {}) == at) {
+      self->applier_->SetPosition(at);
+      return self->observer_.OnEvent(StateLoaded{at});
+    }
     std::optional<StateLoader> loader = std::exchange(self->eager_loader_, std::nullopt);
     // A failed loader may have run out of space only for a while, so begin again.
     const bool begun = loader && loader->ok() && self->eager_snapshot_ == at;
@@ -392,6 +410,81 @@ void Snapshots::Load(LogPosition at) {
     }
     self->stopping_ = true;
     self->applier_->Fail(info.status());
+  });
+}
+
+// ---- Receiving a snapshot into an empty state -----------------------------------------------------------------------
+
+void Snapshots::LoadDirectly(InstallSnapshotRequest chunk, std::string cluster_id, OnStored done) {
+  // The apply executor is busy with the load, but the leader needs an answer.
+  if (loading_ == chunk.snapshot_id())
+    return done(ChunkStored{.last_included = chunk.last_included, .offset = loading_bytes_}, {});
+  if (loading_) return done(absl::UnavailableError("this node is still loading an earlier snapshot"), {});
+  environment_.apply.Post([self = shared_from_this(), chunk = std::move(chunk), cluster_id = std::move(cluster_id),
+                           done = std::move(done)] {
+    const absl::StatusOr<ChunkStored> stored = self->FeedDirectly(chunk, cluster_id);
+    if (!stored.ok()) self->eager_loader_.reset();
+    self->environment_.loop.Post([self, snapshot = chunk.snapshot_id(), stored, done] {
+      done(stored, {});
+      if (!stored.ok() || stored->offset < stored->size || self->loading_) return;
+      self->loading_ = snapshot;
+      self->loading_bytes_ = stored->size;
+      self->CompleteDirectLoad(snapshot, done);
+    });
+  });
+}
+
+absl::StatusOr<ChunkStored> Snapshots::FeedDirectly(const InstallSnapshotRequest& chunk,
+                                                    const std::string& cluster_id) {
+  if (stopping_ || applier_->failed()) return StoppingError();
+  if (!eager_loader_ || direct_ != chunk.snapshot_id()) {
+    eager_loader_.emplace(machine_, format_, chunk.last_included.index, "the snapshot received");
+    eager_snapshot_ = chunk.last_included;
+    direct_ = chunk.snapshot_id();
+  }
+  absl::Status status;
+  if (chunk.offset == eager_loader_->size()) {
+    status = CheckSpace(chunk.offset + chunk.data.size() - eager_loader_->loaded());
+    if (status.ok()) status = eager_loader_->Feed(chunk.data.view());
+  }
+  if (status.ok() && eager_loader_->size() >= chunk.size)
+    status = CheckReceived(eager_loader_->Check(), chunk.last_included, cluster_id);
+  if (!status.ok()) return status;
+  return ChunkStored{.last_included = chunk.last_included, .offset = eager_loader_->size(), .size = chunk.size};
+}
+
+absl::StatusOr<SnapshotHeader> Snapshots::FinishDirectly(SnapshotId snapshot) {
+  std::optional<StateLoader> loader = std::exchange(eager_loader_, std::nullopt);
+  if (!loader || direct_ != snapshot || !loader->Check().ok() || applier_->failed() ||
+      machine_.stored()->position.index)
+    return absl::AbortedError("another leader has sent entries or a snapshot meanwhile");
+  absl::StatusOr<SnapshotHeader> header = loader->Finish();
+  if (header.ok()) {
+    loaded_directly_ = snapshot.last_included;
+    applier_->SetPosition({});  // The state is ahead of the log until Load() is called.
+  } else {
+    applier_->Fail(header.status());
+  }
+  return header;
+}
+
+// The header says that the state is durable, so it must follow the load.
+void Snapshots::CompleteDirectLoad(SnapshotId snapshot, OnStored done) {
+  const auto report = [self = shared_from_this(), snapshot, done = std::move(done)](const absl::Status& status,
+                                                                                    const std::string& configuration) {
+    self->loading_.reset();
+    if (!status.ok()) self->observer_.OnEvent(SnapshotRejected{status});
+    done(
+        ChunkStored{
+            .last_included = snapshot.last_included, .complete = status.ok(), .failed = !status.ok(), .loaded = true},
+        configuration);
+  };
+  environment_.apply.Post([self = shared_from_this(), snapshot, report] {
+    self->environment_.snapshots.Post([self, header = self->FinishDirectly(snapshot), report] {
+      const absl::Status status = header.ok() ? self->store_.DropState(*header) : header.status();
+      self->environment_.loop.Post(
+          [status, header, report] { report(status, header.ok() ? header->configuration : ""); });
+    });
   });
 }
 

@@ -12,6 +12,7 @@
 #include <set>
 #include <string>
 
+#include <functional>
 #include "absl/functional/any_invocable.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -32,7 +33,8 @@ class Snapshots : public std::enable_shared_from_this<Snapshots> {
     LogPosition last_included;
     uint64_t size = 0;
     std::string configuration;
-    bool has_state = true;  // see SnapshotHeader
+    bool has_state = true;             // see SnapshotHeader
+    uint64_t free_bytes = UINT64_MAX;  // on the disk afterwards; set by Take() for a state on disk
   };
 
   Snapshots(Environment environment, RawStateMachine& machine, std::shared_ptr<Applier> applier, std::string directory,
@@ -89,6 +91,17 @@ class Snapshots : public std::enable_shared_from_this<Snapshots> {
   // different cluster.
   void Store(InstallSnapshotRequest chunk, std::string cluster_id, EagerLoad eager_load,
              absl::AnyInvocable<void(absl::StatusOr<ChunkStored>, std::string configuration)> done);
+  // The stored snapshot heals a crash inside the load. An empty state on disk has nothing to lose, so it does without
+  // that copy, provided that the log is not compacted.
+  bool MayLoadDirectly() const {
+    return loading_ || (state_is_on_disk_ && !taking_ && !applier_->applied() && !applier_->skipping());
+  }
+  // Like Store, but passes the chunk to the state machine. After the last one, loads the state, writes the snapshot's
+  // header, and calls `done` a second time (see ChunkStored::loaded).
+  using OnStored = std::function<void(absl::StatusOr<ChunkStored>, const std::string& configuration)>;
+  void LoadDirectly(InstallSnapshotRequest chunk, std::string cluster_id, OnStored done);
+  bool loading() const { return loading_.has_value(); }
+
   // Loads a received snapshot into the state machine, once the entries already queued have been applied. `at` is the
   // snapshot's last log position. If loading fails, so does the Applier.
   void Load(LogPosition at);
@@ -131,6 +144,9 @@ class Snapshots : public std::enable_shared_from_this<Snapshots> {
 
   // Fails if a state on disk would get short of space after `bytes` more are written. May be called on any executor.
   absl::Status CheckSpace(uint64_t bytes = 0) const;
+  // Returns nullopt if the space of the disk is unknown. May be called on any executor.
+  std::optional<SpaceInfo> Space() const;
+  const SnapshotPolicy& policy() const { return policy_; }
   NodeObserver& observer() const { return observer_; }
 
  private:
@@ -142,6 +158,11 @@ class Snapshots : public std::enable_shared_from_this<Snapshots> {
   absl::StatusOr<Info> FinishLoading(Index index, StateLoader& loader);
   void LoadEagerly(LogPosition at, uint64_t end);
   void DiscardReceived();
+  absl::Status CheckReceived(const absl::StatusOr<SnapshotHeader>& header, LogPosition announced,
+                             const std::string& cluster_id) const;
+  absl::StatusOr<ChunkStored> FeedDirectly(const InstallSnapshotRequest& chunk, const std::string& cluster_id);
+  absl::StatusOr<SnapshotHeader> FinishDirectly(SnapshotId snapshot);
+  void CompleteDirectLoad(SnapshotId snapshot, OnStored done);
   void Describe(SnapshotHeader& header) const;
   void Begin(const std::shared_ptr<SnapshotJob>& job);
   void ReadSlice(const std::shared_ptr<SnapshotJob>& job);
@@ -167,6 +188,8 @@ class Snapshots : public std::enable_shared_from_this<Snapshots> {
   std::atomic<bool> stopping_ = false;
   std::atomic<bool> unthrottled_ = false;
   bool taking_ = false;
+  std::optional<SnapshotId> loading_;  // the snapshot that LoadDirectly has received completely
+  uint64_t loading_bytes_ = 0;
 
   // After startup, the next three fields are used only on the executor for snapshot work (environment_.snapshots).
   // Exception: loading a snapshot reads store_ on the executor that applies entries.
@@ -178,6 +201,8 @@ class Snapshots : public std::enable_shared_from_this<Snapshots> {
   // apply executor.
   std::optional<StateLoader> eager_loader_;
   LogPosition eager_snapshot_;
+  std::optional<SnapshotId> direct_;  // set if LoadDirectly feeds `eager_loader_`
+  LogPosition loaded_directly_;
   std::atomic<uint64_t> eager_bytes_ = 0;  // how much of the incoming snapshot the state machine has got
 };
 

@@ -40,11 +40,16 @@ absl::Status StateLoader::BeginState() {
   return status;
 }
 
-absl::StatusOr<SnapshotHeader> StateLoader::Finish() {
+absl::StatusOr<SnapshotHeader> StateLoader::Check() {
   if (status_.ok()) status_ = decoder_.Finish();
   // Loading normally begins at the snapshot's first data block. An empty snapshot has no blocks, so begin it here.
   if (status_.ok()) status_ = BeginState();
-  if (status_.ok()) status_ = writer_->Finish();
+  if (!status_.ok()) return status_;
+  return decoder_.header();
+}
+
+absl::StatusOr<SnapshotHeader> StateLoader::Finish() {
+  if (Check().ok()) status_ = writer_->Finish();
   if (!status_.ok()) return status_;
   return decoder_.header();
 }

@@ -36,6 +36,8 @@ class StateLoader {
   uint64_t size() const { return size_; }                // number of bytes that Feed has received
   uint64_t loaded() const { return decoder_.offset(); }  // number of those that have reached the state machine
   bool ok() const { return status_.ok(); }
+  // Returns the header if the whole snapshot has arrived intact. Does not change the state yet.
+  absl::StatusOr<SnapshotHeader> Check();
   absl::StatusOr<SnapshotHeader> Finish();
 
  private:

@@ -40,10 +40,14 @@ std::optional<Index> IndexOf(std::string_view name) {
 
 }  // namespace
 
+uint64_t FreeMargin(const SpaceInfo& disk, uint64_t min_margin) {
+  return std::max(min_margin, std::min(disk.total_bytes / 20, uint64_t{1} << 30));
+}
+
 absl::Status CheckFreeSpace(FileSystem& files, const std::string& path, uint64_t min_margin, uint64_t bytes) {
   const absl::StatusOr<SpaceInfo> disk = files.Space(path);
   if (!disk.ok()) return absl::OkStatus();
-  const uint64_t margin = std::max(min_margin, std::min(disk->total_bytes / 20, uint64_t{1} << 30));
+  const uint64_t margin = FreeMargin(*disk, min_margin);
   if (disk->free_bytes >= margin + bytes) return absl::OkStatus();
   return absl::ResourceExhaustedError(absl::StrCat("the disk of ", path, " has only ", disk->free_bytes,
                                                    " free bytes, and a snapshot must leave ", margin, " free"));

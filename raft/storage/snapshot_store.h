@@ -27,8 +27,11 @@
 
 namespace raftly {
 
-// Returns ResourceExhausted if writing `bytes` to the disk that holds `path` would leave less than a margin free. The
-// margin is 5 % of the disk, but at most 1 GiB, and at least `min_margin`. Returns OK if the free space is unknown.
+// The space that snapshots must leave free: 5 % of the disk, but at most 1 GiB, and at least `min_margin`.
+uint64_t FreeMargin(const SpaceInfo& disk, uint64_t min_margin);
+
+// Returns ResourceExhausted if writing `bytes` to the disk that holds `path` would leave less than that margin free.
+// Returns OK if the free space is unknown.
 absl::Status CheckFreeSpace(FileSystem& files, const std::string& path, uint64_t min_margin, uint64_t bytes);
 
 class SnapshotStore {
@@ -98,7 +101,7 @@ class SnapshotStore {
   absl::Status Quarantine(Index index);
   // Removes a snapshot from indexes() until the next Open, and keeps its file.
   void Ignore(Index index) { std::erase(indexes_, index); }
-  // Replaces a snapshot by one with the same header and no state.
+  // Writes a snapshot with this header and no state. It replaces any snapshot of the same index.
   absl::Status DropState(SnapshotHeader header);
 
  private:

@@ -5,6 +5,7 @@
 #include "chaos/sim/settings.h"
 #include "chaos/sim/sim_cluster.h"
 #include "chaos/sim/simulation.h"
+#include "chaos/sim/stream_run.h"
 #include "tests/support/disk_counter.h"
 
 namespace raftly {
@@ -177,15 +178,10 @@ TEST_F(LatePeers, CatchUpFromALeaderWithoutRoomForACopy) {
   EXPECT_EQ(checker_.violation(), "");
 }
 
-TEST_F(LatePeers, WaitWhileTheLeaderIsBelowItsMargin) {
+TEST_F(LatePeers, CatchUpFromALeaderBelowItsMargin) {
   Begin();
   cluster_->disk(leader_).SetFreeSpace([] { return kSimFreeMarginBytes - 1; });
   StartLatePeersAndWrite();
-  for (const int node : late_) EXPECT_FALSE(HasCaughtUp(node));
-  EXPECT_GT(cluster_->status(leader_).snapshot_index, missed_);
-
-  cluster_->disk(leader_).SetFreeSpace(nullptr);
-  WriteFor(10s);
   for (const int node : late_) EXPECT_TRUE(HasCaughtUp(node));
   EXPECT_EQ(checker_.violation(), "");
 }
@@ -224,6 +220,88 @@ TEST_F(LatePeers, SnapshotThatFillsTheDiskIsFound) {
   cluster_->LimitSpaceForCopies(late_[0], kNoRoomForACopy);
   StartLatePeersAndWrite();
   EXPECT_THAT(checker_.violation(), HasSubstr("no space for the state machine"));
+}
+
+using Reader = StreamPlan::Reader;
+
+// Expects that the cluster keeps the promise of stream_run.h.
+StreamResult Survives(const StreamPlan& plan) {
+  StreamResult result = RunStreamPlan(sim::FactoryOf<CounterOnDisk<LargeCounter>>(), {.large_snapshot_bytes = 4000},
+                                      plan, /*trace=*/true);
+  EXPECT_EQ(result.violation ? ToString(*result.violation) : "", "");
+  return result;
+}
+
+TEST(Streams, EndBeforeThePostponedSyncOutgrowsTheDisk) {
+  EXPECT_THAT(Survives({.reader = Reader::kSlowBackup, .voter_returns_after = 90s, .leader_space = 40'000}).trace,
+              Contains(HasSubstr("the sender has only")));
+}
+
+TEST(Streams, SlowSaveAndSyncCauseNoElection) {
+  EXPECT_EQ(Survives({.save_time = 30s, .sync_time = 10s, .load_time = 20s}).saves, 1);
+}
+
+TEST(Streams, EndIfNobodyReadsThem) {
+  EXPECT_THAT(Survives({.reader = Reader::kHungBackup, .voter_returns_after = 40s}).trace,
+              Contains(HasSubstr("nobody has read")));
+}
+
+TEST(Streams, SlowBackupGoesOnUntilAVoterNeedsTheStream) {
+  EXPECT_THAT(Survives({.reader = Reader::kSlowBackup, .voter_returns_after = 40s}).trace,
+              Contains(HasSubstr("needs a snapshot first")));
+}
+
+TEST(Streams, VoterDoesNotWaitForALearner) {
+  EXPECT_THAT(Survives({.reader = Reader::kSlowLearner, .voter_returns_after = 8s}).trace,
+              Contains(HasSubstr("needs a snapshot first")));
+}
+
+TEST(Streams, FailedSaveIsRepeatedAndThenLeftToAnotherLeader) {
+  EXPECT_EQ(Survives({.failed_saves = 1}).saves, 2);
+  EXPECT_EQ(Survives({.failed_saves = 1000}).saves, 4);
+}
+
+TEST(Streams, LongLoadOfAnEmptyReceiverDoesNotRestartTheTransfer) {
+  EXPECT_EQ(Survives({.voter_is_empty = true, .load_time = 50s}).saves, 1);
+  EXPECT_EQ(Survives({.voter_is_empty = true, .clients_write = false, .load_time = 10min}).saves, 1);
+}
+
+// Starts an empty voter, and cuts its power after so many events. Returns whether it had caught up by then.
+bool ReceiveWithCrash(uint64_t events, std::optional<uint64_t> room = {}) {
+  Settings settings{.members_may_change = true, .has_cluster_id = true, .syncs_during_crash = 2, .chaos_duration = {}};
+  settings.snapshots = {.log_bytes = 100, .chunk_bytes = 8000, .retry = 100ms};
+  SimScheduler scheduler(1);
+  SafetyChecker checker(scheduler, SimCluster::Ids(3));
+  const auto application = sim::FactoryOf<CounterOnDisk<LargeCounter>>()(ProfileOf(settings));
+  SimCluster cluster(scheduler, checker, *application, settings, 1, nullptr);
+  const auto run_for = [&](Duration time) { scheduler.RunUntil(scheduler.now() + time); };
+  for (const int node : {0, 1}) cluster.Start(node);
+  run_for(2s);
+  for (int i = 0; i < 10; ++i) {
+    cluster.Propose(cluster.leader(), "increment", 1s, [](const absl::StatusOr<Applied>&) {});
+    run_for(20ms);
+  }
+  const Index goal = checker.highest_commit();
+  bool was_done = true;
+  cluster.LimitSpaceForCopies(2, room);
+  cluster.Start(2);
+  scheduler.AfterEvents(events, [&] {
+    was_done = cluster.status(2).last_applied > goal;
+    cluster.Crash(2, SimDisk::Crash::kPower);
+    cluster.Start(2);
+  });
+  run_for(5s);
+  EXPECT_GE(cluster.status(2).last_applied, goal) << events;
+  EXPECT_EQ(checker.violation(), "") << events;
+  return was_done;
+}
+
+TEST(EmptyReceiver, NeedsRoomForOneCopy) { ReceiveWithCrash(/*events=*/0, LargeCounter::kPaddingBytes * 11 / 10); }
+
+TEST(EmptyReceiver, SurvivesACrashAtEveryStep) {
+  uint64_t events = 1;
+  while (!ReceiveWithCrash(events)) ++events;
+  EXPECT_GT(events, 50u);
 }
 
 TEST(DiskApplication, PositionThatIsStoredSeparatelyIsFound) {

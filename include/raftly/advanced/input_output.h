@@ -76,6 +76,9 @@ struct ChunkStored {
   bool failed = false;
   // The snapshot's cluster configuration, if it has one. Only meaningful if `complete` is true.
   std::optional<Configuration> configuration = {};
+  // An empty state on disk loads a snapshot without keeping a copy. Its last chunk is reported with `offset == size`,
+  // but not as complete. A further report with this flag follows after the load, and belongs to no call.
+  bool loaded = false;
 };
 // Reports that a snapshot chunk for a peer was read from disk and is now being sent.
 struct ChunkSent {

@@ -178,7 +178,8 @@ struct InstallSnapshotRequest {
 struct InstallSnapshotReply {
   Term term;
   uint64_t offset = 0;  // the follower has all bytes before this offset; the leader continues here
-  // True if the follower has installed the snapshot or does not need it.
+  // True if the follower has installed the snapshot or does not need it. Otherwise, an offset at the end of the
+  // snapshot means that the follower is still loading it.
   bool installed = false;
   Duration processing_time{};  // how long the follower needed to reply
 

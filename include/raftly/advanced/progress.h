@@ -46,6 +46,9 @@ class Progress {
     Index commit_at_last_chunk;
     uint64_t max_offset = 0;
     Time advanced_at;  // when the snapshot transfer last made progress (max_offset grew); initially its start time
+
+    // The peer has all bytes, and acknowledges the snapshot once its state machine has loaded it.
+    bool is_loading() const { return offset == size; }
   };
 
   Progress(const Timings& timings, const Limits& limits, Index next, Time now);

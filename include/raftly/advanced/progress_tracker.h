@@ -46,7 +46,6 @@ class ProgressTracker {
   bool IsQuorumStalled(Time now) const;
   // The total of bytes sent but not yet acknowledged. Unresponsive peers are not counted.
   size_t BytesInFlight(Time now) const;
-  size_t SnapshotTransfers() const;
   // Detects a problem in the leader's own network. Returns since when heartbeats to all responding voters have been
   // slow. Returns kNever if heartbeats to any of them are fast, or if fewer than two other voters respond.
   Time NetworkSlowSince(Time now) const;

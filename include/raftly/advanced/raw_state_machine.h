@@ -28,7 +28,7 @@ class StateExporter {
   virtual bool Read(size_t bytes, std::string& out) = 0;
   // Checks for memory corruption after the last Read. The hash of the exported state must equal the value of
   // running_digest() at the time of Save(). Returns DataLoss on a mismatch, or Aborted if a snapshot has already
-  // replaced the corrupt state. Any other error means that Read has failed, and stops the node.
+  // replaced the corrupt state. Unavailable fails only this export. Any other error stops the node.
   virtual absl::Status Verify() const { return absl::OkStatus(); }
 };
 

@@ -35,6 +35,7 @@ class SnapshotReceiver {
   // Call this when the disk write of a snapshot chunk has ended, successfully or not. Stops tracking the chunk and
   // returns it, with the RPCs that now need an answer. Returns nullopt if the chunk is unknown.
   std::optional<PendingChunk> Stored(const ChunkStored& stored) {
+    if (stored.loaded) return PendingChunk{leader_, std::exchange(snapshot_, {}), {}};
     const auto found = std::find_if(chunks_.begin(), chunks_.end(),
                                     [&](const PendingChunk& chunk) { return chunk.calls.front() == stored.call; });
     if (found == chunks_.end()) return std::nullopt;
@@ -42,6 +43,7 @@ class SnapshotReceiver {
     chunks_.erase(found);
     snapshot_ = stored.failed || stored.complete ? SnapshotId{} : chunk.snapshot;
     offset_ = stored.offset;
+    leader_ = chunk.leader;
     return chunk;
   }
 
@@ -49,6 +51,7 @@ class SnapshotReceiver {
   std::deque<PendingChunk> chunks_;
   SnapshotId snapshot_;
   uint64_t offset_ = 0;
+  NodeId leader_;
 };
 
 }  // namespace raftly

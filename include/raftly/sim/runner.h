@@ -22,10 +22,10 @@ struct SeedFailure {
   uint64_t seed = 0;
   ExitCode kind = ExitCode::kSafety;
   std::string violation = {};
-  Duration time = {};          // the simulated time at which the run ended
-  std::string replay = {};     // a shell command that runs this seed again
-  std::string page = {};       // the path of the HTML page that explains the failure; empty if no page was written
-  bool after_restore = false;  // the failure occurred in a restored cluster, which pages cannot show
+  Duration time = {};         // the simulated time at which the run ended
+  std::string replay = {};    // a shell command that runs this seed again
+  std::string page = {};      // the path of the HTML page that explains the failure; empty if no page was written
+  bool in_later_run = false;  // the failure occurred after the seed's first run; pages show only that one
 };
 
 struct RunOptions {

@@ -37,6 +37,8 @@ struct WalOptions {
   // A batch of up to this size is synced at the same time as raft.end, which then holds a copy of it (log_end.h). A
   // larger batch takes two syncs in sequence, as does any batch that does not fit into that file.
   uint64_t copy_bytes = UINT64_MAX;
+  // The most that a power failure can garble around a write. Most disks have physical sectors of this size.
+  uint64_t sector_bytes = 4096;
   // The next six fields enable safety measures. Only lab experiments turn them off, to show what goes wrong.
   bool verify_checksums = true;
   bool truncate_torn_tail = true;
