@@ -31,19 +31,22 @@ std::optional<Members> MembersIfAlwaysAlone(const Wal::OpenResult& log) {
 absl::Status CheckNotFoundedAlone(const NodeConfig& config, FileSystem& files, const Wal::OpenResult& log) {
   const std::optional<Members> alone = config.first_members.size() < 2 ? std::nullopt : MembersIfAlwaysAlone(log);
   if (!alone) return absl::OkStatus();
-  const auto refuse = [&](const char* why) {
-    return WithCure(absl::FailedPreconditionError(config.data_dir + why), {Cure::Kind::kStartAlone});
-  };
+
   if (!log.base.index) {
     if (alone->nodes.empty() || alone->nodes.begin()->second.incarnation != log.hard_state.owner.incarnation)
       return absl::OkStatus();
-    return refuse(
-        ": holds a cluster that this node has founded alone, but now the node is given peers; to form a new cluster "
-        "with them, empty the directory; to keep its data, start without peers and let them join");
+    return WithCure(absl::FailedPreconditionError(
+                        config.data_dir +
+                        ": holds a cluster that this node has founded alone, but now the node is given peers; to form "
+                        "a new cluster "
+                        "with them, empty the directory; to keep its data, start without peers and let them join"),
+                    {Cure::Kind::kStartAlone});
   }
   if (!config.restored_node_refuses_peers || log.base.index != offline::IndexOfRestoredBackup(files, config.data_dir))
     return absl::OkStatus();
-  return refuse(
+  // This has no cure to print: on every restored node, it would start a cluster of its own.
+  return absl::FailedPreconditionError(
+      config.data_dir +
       ": was restored as a cluster of one node, but now the node is given peers; restore one node, and let the others "
       "join (docs/operations/backup.md#restore-a-cluster); start only that one node without peers");
 }

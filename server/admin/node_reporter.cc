@@ -322,6 +322,7 @@ NodeReport NodeReporter::Report() {
   if (status.leader.empty()) report.leaderless_ms = MsSince(leaderless_since_, now);
   report.peers = DescribePeers(now, status);
   report.lost_directory = status.lost_directory;
+  report.second_cluster = status.second_cluster;
   if (follows && status.ready && status.members->nodes.contains(options_.id))
     reached_at_ = status.members->nodes.at(options_.id).peer_address;
   report.grpc = reached_at_.empty() ? ToString(OwnGrpcAddress(options_)) : reached_at_;

@@ -45,7 +45,10 @@ std::string AnotherMember(const Options& options) {
 std::string RejoinCommands(const Options& options) {
   const Advisor advisor = AdvisorOf(options);
   const std::string other = AnotherMember(options);
-  const Cure replace = ReplaceByItself({}, options.id, FirstMembers(options).at(options.id));
+  // The derived host "localhost" is right only if the other nodes are on this machine too.
+  const bool is_local = StaysOnThisMachine(SplitAddress(other));
+  const Member own = (is_local ? FirstMembers(options) : advisor.given).at(options.id);
+  const Cure replace = ReplaceByItself({}, options.id, own);
   return absl::StrCat("  ", advisor.CommandFor(replace, {{"", {.client_address = other}}}), "\n  ",
                       StartWithoutOthers(options), " -join ",
                       ShellQuoted((advisor.https ? "https://" : "http://") + other),

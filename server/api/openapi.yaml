@@ -2321,7 +2321,7 @@ components:
         faults_end_in_ms, requests_last_minute, watchers, leases, failed_requests, answered_requests, failing_seconds,
         last_failure_status, leader_unreachable_ms, disk_free_inodes, disk_inodes, memory_rejects_writes, storage_error,
         file_damage, file_damage_repaired, settings_error, open_descriptors, descriptor_limit, resident_memory_bytes,
-        usable_memory_bytes, lost_directory, grpc, peers]
+        usable_memory_bytes, lost_directory, second_cluster, grpc, peers]
       properties:
         node: { $ref: '#/components/schemas/NodeId' }
         version: { type: string }
@@ -2380,6 +2380,7 @@ components:
         resident_memory_bytes: { $ref: '#/components/schemas/Count' }
         usable_memory_bytes: { type: integer, minimum: 0, description: 'of the machine, or of the control group' }
         lost_directory: { type: boolean, description: 'the node is empty, and peers address it as an older data directory' }
+        second_cluster: { type: boolean, description: 'the node refuses clients, because it seems to have founded a second cluster' }
         grpc: { type: string, description: 'where a leader has last reached this process, or else the address from its flags' }
         peers:
           type: array

@@ -86,6 +86,34 @@ class Advice(Machines):
         self.start_as_printed(2, start)
         self.await_voters(THREE)
 
+    def test_two_lost_directories(self):
+        five = right_addresses(1, 2, 3, 4, 5)
+        for i in range(1, 6):
+            self.start(i, *peer_flags(five))
+        self.await_voters(five)
+        self.wipe(1, 2)
+        for i in (1, 2):
+            self.start(i, *peer_flags(five))
+
+        def commands():
+            problems = request(3, "GET", "/api/cluster/health")[1].get("problems", [])
+            found = [one["command"] for one in problems if "command" in one]
+            return len(found) == 2 and found
+
+        for command in self.wait_for(commands):
+            self.wait_for(lambda: self.shell(command).returncode == 0)
+        self.await_voters(five)
+
+    def test_founder_of_a_second_cluster_is_not_healthy(self):
+        self.start_alone()
+        for i in (2, 3):
+            self.start(i, JOIN)
+        self.await_voters(THREE)
+        self.wipe(1)
+        self.start(1, host="10.0.0.1")
+        problem = self.problem(1, "directory_lost", "action")
+        self.assertEqual((problem["severity"], problem.get("command")), ("critical", None))
+
     # ---- A wrong stored address
 
     def test_wrong_grpc_address(self):
@@ -205,15 +233,12 @@ class Advice(Machines):
         self.await_voters({**THREE, "node2": ("10.0.0.1:7002", "10.0.0.1:8002")})
 
     def test_node_that_began_alone_refuses_peers(self):
-        def cure(text):
-            self.stop(1)
-            [command] = self.refused_start(1, *USUAL, "-initial-cluster-state=existing")
-            self.assertIn(text, self.log(1))
-            self.start_as_printed(1, command)
-            self.wait_for(lambda: request(1, "GET", "/keys/k")[0] == 200)
-
+        existing = [*USUAL, "-initial-cluster-state=existing"]
         self.start_alone()
-        cure("has founded alone")
+        self.stop(1)
+        [command] = self.refused_start(1, *existing)
+        self.start_as_printed(1, command)
+        self.wait_for(lambda: request(1, "GET", "/keys/k")[0] == 200)
         self.do(f"raftly-client 10.0.0.1:8001 backup '{self.directory}/backup'")
         self.wipe(1)
         for i, flag in [(1, f"-restore={self.directory}/backup"), (2, JOIN)]:
@@ -221,7 +246,11 @@ class Advice(Machines):
             self.start(i, *USUAL, flag, self.log(i).split()[-1])
             self.await_voters(right_addresses(1, i))
             if i == 1:
-                cure("restore one node, and let the others join")
+                self.stop(1)
+                self.assertEqual(self.refused_start(1, *existing), [], "on each node, a command would found a cluster")
+                self.assertIn("restore one node, and let the others join", self.log(1))
+                self.start(1, *existing, "-peers=node1=10.0.0.1:7001")
+                self.wait_for(lambda: request(1, "GET", "/keys/k")[0] == 200)
 
 
 if __name__ == "__main__":

@@ -258,7 +258,8 @@ class SubdirectoryTest(ProjectTest):
 
     def test_only_linked_libraries_are_compiled(self):
         compiled = self.build_with("client")
-        self.assertEqual(compiled, {f"raftly_{part}.dir" for part in ("client", "http_client", "json", "os", "tls", "url")})
+        parts = ("address", "client", "http_client", "json", "os", "tls", "url")
+        self.assertEqual(compiled, {f"raftly_{part}.dir" for part in parts})
         self.assert_client_example_works(self.home / "build/program")
 
     def test_simulator_needs_neither_the_programs_nor_their_libraries(self):

@@ -318,7 +318,8 @@ absl::Status ValidateOptions(Options& options) {
     }
   }
   for (const auto& [id, address] : options.http_peers) {
-    if (id != options.id && !options.peers.contains(id) && !options.join && options.restore.empty()) {
+    if (id != options.id && !options.peers.contains(id) && !options.join && options.restore.empty() &&
+        !options.cluster_exists) {
       return FlagError("http-peers", id, "unknown node: neither -id nor -peers contains it");
     }
   }

@@ -85,6 +85,16 @@ Finding CheckStorage(const NodeReport& report) {
       .docs = "docs/operations/disks.md#lost-files"};
 }
 
+HealthProblem SecondCluster(const NodeReport& report) {
+  return {.kind = "directory_lost",
+          .severity = Severity::kCritical,
+          .node = report.id,
+          .title = report.id + " refuses clients",
+          .evidence = report.id + " has founded a cluster, but another cluster knows it with an older data directory.",
+          .action = "Stop it first, and then follow the manual. Its log says what to do after a false alarm.",
+          .docs = "docs/operations/recovery.md#a-lost-data-directory"};
+}
+
 Finding CheckFileDamage(const NodeReport& report) {
   const FilesReport& files = report.files;
   if (files.damage.empty()) return std::nullopt;
@@ -269,6 +279,7 @@ Finding CheckVotingRight(const NodeReport& report) {
 std::vector<HealthProblem> FindLocalProblems(const NodeReport& report, Duration election_timeout, int64_t now_ms) {
   // A node without storage has stopped, so its other facts are out of date.
   if (Finding lost = CheckStorage(report)) return {*std::move(lost)};
+  if (report.second_cluster) return {SecondCluster(report)};
   std::vector<HealthProblem> problems;
   for (Finding finding :
        {CheckDiskSpace(report), CheckInodes(report), CheckDiskSpeed(report, election_timeout, now_ms),

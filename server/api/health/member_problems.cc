@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "base/net/address.h"
 #include "raft/storage/member_addresses.h"
 
 namespace raftly {
@@ -44,7 +45,13 @@ std::optional<Member> MemberProblems::BetterAddressesOf(const NodeId& id) const 
 }
 
 std::string MemberProblems::CommandToReplace(const NodeId& id, const Member& addresses) const {
-  return seen_.advisor.CommandFor(ReplaceByItself(stored_, id, addresses), stored_.nodes);
+  // Followers cannot forward a request to a leader whose address is wrong, and an empty node knows no leader.
+  std::map<NodeId, Member> to_ask = stored_.nodes;
+  if (id == leader_id_) to_ask = {{id, addresses}};
+  for (const auto& [node, report] : reports_) {
+    if (report->lost_directory) to_ask.erase(node);
+  }
+  return seen_.advisor.CommandFor(ReplaceByItself(stored_, id, addresses), to_ask);
 }
 
 std::optional<HealthProblem> MemberProblems::ExplainSilence(const NodeId& id) const {
@@ -57,7 +64,9 @@ std::optional<HealthProblem> MemberProblems::ExplainSilence(const NodeId& id) co
         .evidence = id + " runs on an empty directory, but the cluster knows it with an older one. It does not vote.",
         .action = "Start it on the old directory if that still exists. Otherwise replace it as a member."};
     if (leader_id_.empty()) {
-      problem.action += " That needs a leader, so start the other voters. For a fresh start, stop all nodes first.";
+      problem.action +=
+          " That needs a majority of the voters with their data: start them, or recover from the loss of the majority. "
+          "For a fresh start, stop all nodes first.";
       problem.docs = "docs/operations/recovery.md#a-lost-majority";
     } else {
       problem.docs = kLostDirectoryDocs;
@@ -108,7 +117,8 @@ void MemberProblems::NameAddresses(HealthProblem& problem) const {
 
   Member better = BetterAddressesOf(id).value_or(stored);
   if (!grpc_fails) better.peer_address = stored.peer_address;
-  if (!http_fails) better.client_address = stored.client_address;
+  const bool has_moved = SplitAddress(better.peer_address).host != SplitAddress(stored.peer_address).host;
+  if (!http_fails && !has_moved) better.client_address = stored.client_address;
   if (better == stored) return;
   absl::StrAppend(&problem.action, " If ", id, " runs at ", better.peer_address, " and ", better.client_address,
                   ", store these addresses.");

@@ -87,6 +87,7 @@ std::string ToJson(const NodeReport& report) {
       .Number("resident_memory_bytes", report.process.resident_bytes)
       .Number("usable_memory_bytes", report.process.usable_bytes)
       .Bool("lost_directory", report.lost_directory)
+      .Bool("second_cluster", report.second_cluster)
       .Text("grpc", report.grpc)
       .List("peers", report.peers, PeerReportJson)
       .Close();
@@ -129,6 +130,7 @@ absl::StatusOr<NodeReport> ParseNodeReport(const std::string& json) {
                     .process = {number("open_descriptors"), number("descriptor_limit"), number("resident_memory_bytes"),
                                 number("usable_memory_bytes")},
                     .lost_directory = object.Get<bool>("lost_directory"),
+                    .second_cluster = object.Get<bool>("second_cluster"),
                     .grpc = text("grpc")};
   for (const JsonObject& one : object.Get<std::vector<JsonObject>>("certificates")) {
     report.certificates.push_back({one.Get<std::string>("flag"), ReadMs(one, "lifetime_ms"),

@@ -137,6 +137,7 @@ struct NodeReport {
   FilesReport files = {};
   ProcessReport process = {};
   bool lost_directory = false;  // see NodeStatus
+  bool second_cluster = false;  // see NodeStatus
   // The gRPC address at which a leader has last reached this process. Before that, the address from its flags.
   std::string grpc = {};
 
