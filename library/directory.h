@@ -16,9 +16,19 @@ namespace raftly {
 inline constexpr offline::Names kLibraryNames{
     .restore = "Restore", .continue_alone = "RecoverAlone", .addresses = "the option members"};
 
-// Creates the directory. Changes nothing if it belongs to another application, or if Restore() or RecoverAlone() was
-// interrupted there.
+// Creates the directory. Changes nothing if it belongs to another application, or if Restore(), RecoverAlone() or
+// Adopt() was interrupted there.
 absl::Status ClaimDirectory(FileSystem& files, const NodeOptions& options);
+
+// Whether the directory for the state machine's files contains any file of the application.
+absl::StatusOr<bool> HasStateFiles(FileSystem& files, const std::string& data_dir);
+
+// Fails with FailedPrecondition, and changes nothing, if the state machine has files but the node has no log. Peers
+// would never get that data. A new state gets a marker, so that the files that Open creates do not count after an
+// interruption.
+absl::Status ClaimState(FileSystem& files, const std::string& data_dir);
+// Removes that marker. Call it once the node has a log.
+absl::Status RemoveMarkerOfNewState(FileSystem& files, const std::string& data_dir);
 
 // Creates and locks the directory for the state machine's files, and opens the machine. The lock keeps a second node
 // from touching these files, so hold it for as long as the machine is in use.

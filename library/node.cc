@@ -269,6 +269,9 @@ RunningNode::RunningNode(NodeOptions options, StateMachine& machine, std::shared
 
 absl::Status RunningNode::Open() {
   if (absl::Status status = ClaimDirectory(*host_.files(), options_); !status.ok()) return status;
+  if (machine_->stored()) {
+    if (absl::Status status = ClaimState(*host_.files(), options_.directory); !status.ok()) return status;
+  }
   absl::StatusOr<std::unique_ptr<FileLock>> lock = OpenState(host_.files(), options_.directory, *machine_);
   if (!lock.ok()) return lock.status();
   state_lock_ = *std::move(lock);
@@ -278,6 +281,7 @@ absl::Status RunningNode::Open() {
     joiner_ = std::make_unique<Joiner>(options_, *raft_, host_.EnvironmentWith(host_.transport()), log_);
   if (absl::Status status = raft_->Start(); !status.ok()) return status;
   started_ = true;
+  RemoveMarkerOfNewState(*host_.files(), options_.directory).IgnoreError();  // The next start repeats it.
   if (joiner_ != nullptr) joiner_->Start();
   if (options_.on_metrics) callbacks_.Post([this] { ReportMetrics(); });
   return absl::OkStatus();

@@ -6,6 +6,7 @@
 #include "library/host.h"
 #include "library/randomness.h"
 #include "raft/env/posix_files.h"
+#include "raft/machine/file_storage.h"
 #include "raft/repair/offline.h"
 #include "raftly/advanced/adapter.h"
 #include "raftly/node.h"
@@ -40,7 +41,15 @@ absl::Status RestoreOn(const std::shared_ptr<FileSystem>& files, const NodeOptio
     const auto header = offline::ReadBackupHeader(*files, backup, state.machine.format());
     if (!header.ok()) return header.status();
     const offline::StoppedNode node = StoppedNodeOf(*files, options);
-    const absl::StatusOr<Restored> restored = offline::Restore(node, state, backup, DrawNewCluster());
+    const auto open = [&] {
+      // Load would replace a database that nobody has adopted yet.
+      const bool is_first_attempt = offline::CheckNotInterrupted(*files, options.directory, kLibraryNames).ok();
+      const absl::Status claimed =
+          is_first_attempt && state.machine.stored() ? ClaimState(*files, options.directory) : absl::OkStatus();
+      if (absl::IsFailedPrecondition(claimed)) return offline::NotEmptyError(node);
+      return claimed.ok() ? state.open() : claimed;
+    };
+    const absl::StatusOr<Restored> restored = offline::Restore(node, {state.machine, open}, backup, DrawNewCluster());
     if (!restored.ok() || *restored == Restored::kNow) return restored.status();
     // The caller expects the state of this backup, whereas the server's flag may stay in place for later starts.
     return *restored == Restored::kEarlier ? offline::CheckUnusedSinceRestore(node) : offline::NotEmptyError(node);
@@ -52,6 +61,25 @@ absl::Status RecoverAloneOn(const std::shared_ptr<FileSystem>& files, const Node
   return WithState(files, options, machine, [&](const offline::State& state) {
     return offline::ContinueAlone(StoppedNodeOf(*files, options), state, DrawNewCluster());
   });
+}
+
+absl::Status AdoptOn(const std::shared_ptr<FileSystem>& files, const NodeOptions& options, DiskStateMachine& machine) {
+  return WithState(files, options, machine, [&](const offline::State& state) {
+    if (options.join || options.members.size() > 1)
+      return absl::InvalidArgumentError(
+          "Adopt founds a cluster of one node: name only this node in the option members, and let the others join with "
+          "empty directories");
+    const absl::StatusOr<bool> has_files = HasStateFiles(*files, options.directory);
+    if (!has_files.ok()) return has_files.status();
+    if (!*has_files)
+      return absl::NotFoundError(StateDirectory(options.directory) +
+                                 ": contains no files to adopt; put the database there");
+    return offline::Adopt(StoppedNodeOf(*files, options), state, DrawNewCluster());
+  });
+}
+
+absl::Status Adopt(const NodeOptions& options, DiskStateMachine& machine) {
+  return AdoptOn(NewPosixFileSystem(), options, machine);
 }
 
 absl::Status Restore(const NodeOptions& options, StateMachine& machine, const std::string& backup) {

@@ -1,4 +1,4 @@
-// Restore() and RecoverAlone() of raftly/node.h on any file system, so that tests can interrupt them at every step.
+// Restore(), RecoverAlone() and Adopt() of raftly/node.h on any file system, so that tests can interrupt every step.
 #pragma once
 
 #include <memory>
@@ -19,5 +19,7 @@ absl::Status RestoreOn(const std::shared_ptr<FileSystem>& files, const NodeOptio
                        const std::string& backup);
 absl::Status RecoverAloneOn(const std::shared_ptr<FileSystem>& files, const NodeOptions& options,
                             StateMachine& machine);
+
+absl::Status AdoptOn(const std::shared_ptr<FileSystem>& files, const NodeOptions& options, DiskStateMachine& machine);
 
 }  // namespace raftly

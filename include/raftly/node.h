@@ -86,7 +86,8 @@ class Node {
   //
   // Errors:
   //   InvalidArgument      an option is wrong; the message names it
-  //   FailedPrecondition   the directory is in use, or belongs to another node, cluster or application
+  //   FailedPrecondition   the directory is in use, or belongs to another node, cluster or application; or it holds a
+  //                        database without a log, which needs Adopt()
   //   DataLoss             data is damaged or missing, and there are no peers to repair it
   //   Unavailable          the node cannot listen on its address
   //   Internal             the disk or the state machine has failed
@@ -127,8 +128,7 @@ class Node {
   // has caught up, which may be after the call (§6, thesis §4.2.1). Changes nothing if `id` is a voter that
   // responds at this address. Any other member `id` is replaced, for example after it has lost its directory. Fails
   // with AlreadyExists during another change, and with FailedPrecondition unless a majority of the future voters
-  // responds
-  // and has the committed entries.
+  // responds and has the committed entries.
   virtual absl::Status AddMember(NodeId id, std::string address, Duration timeout = kDefaultTimeout) = 0;
   virtual void AddMember(NodeId id, std::string address, Duration timeout, Callback<absl::Status> done) = 0;
   // Like AddMember, but the node stays a learner: it applies the log and serves requests, but never votes or leads
@@ -151,8 +151,7 @@ class Node {
   // call. An existing file is replaced only by a complete and verified backup. Choose a timeout that allows a copy of
   // the state. Fails with FailedPrecondition during another backup to `path`, with DataLoss if the new file is corrupt,
   // and with ResourceExhausted if the disk of `path` gets short of space, or the node's disk does. Fails with Aborted
-  // if
-  // a late voter needs a snapshot meanwhile, and with Unavailable if DiskStateMachine::Save fails.
+  // if a late voter needs a snapshot meanwhile, and with Unavailable if DiskStateMachine::Save fails.
   virtual absl::Status Backup(std::string path, Duration timeout) = 0;
   virtual void Backup(std::string path, Duration timeout, Callback<absl::Status> done) = 0;
 
@@ -181,11 +180,11 @@ class Node {
   virtual absl::Status RunRead(Freshness freshness, absl::FunctionRef<void()> read, Duration timeout) = 0;
 };
 
-// The next two functions create a new cluster whose only member is `options.id`. Afterwards, start that node with a new
-// state machine, and let the other nodes join with empty directories. The new cluster has a new id, so it refuses the
-// nodes of the old one. It also refuses old request ids whose results it does not know.
+// The next three functions create a new cluster whose only member is `options.id`. Afterwards, start that node with a
+// new state machine, and let the other nodes join with empty directories. The new cluster has a new id, so it refuses
+// the nodes of the old one. It also refuses old request ids whose results it does not know.
 //
-// Both functions block, and need a new `machine`. If one is interrupted, no node starts in the directory until the call
+// They block, and need a new `machine`. If one is interrupted, no node starts in the directory until the call
 // has been repeated. They fail with FailedPrecondition if a node is running, or if the data is another application's.
 
 // Restores a file that Node::Backup has written. Fails with AlreadyExists if `options.directory` holds a node's data,
@@ -194,6 +193,10 @@ absl::Status Restore(const NodeOptions& options, StateMachine& machine, const st
 // Continues with the data in `options.directory`, after a majority of the members is lost for good. Commands that never
 // reached this node are lost. Commands in its log count as committed. Fails with DataLoss if the data is damaged.
 absl::Status RecoverAlone(const NodeOptions& options, StateMachine& machine);
+// Begins with the existing database in the folder "state" of `options.directory`, and adds the node's records to it.
+// `options.members` must name only this node. Fails with NotFound if that folder has no files, and with AlreadyExists
+// if a node has run in the directory.
+absl::Status Adopt(const NodeOptions& options, DiskStateMachine& machine);
 
 // Gives a stopped node the addresses in `options.members`, after so many members have moved that no leader can be
 // elected. Call it for every node with the same map, and start them. The first leader stores the addresses in the log.

@@ -47,6 +47,7 @@ struct RestoreRecord {
   std::string backup = {};   // path of the backup to restore; empty if the node continues with its own data instead
   Index index = {};          // index of the new cluster's first snapshot; 0 if it is not known yet
   uint64_t fingerprint = 0;  // identifies the contents of the backup; 0 if unknown
+  bool adopts = false;       // the node continues with a database that had no log
 
   bool operator==(const RestoreRecord&) const = default;
 };
@@ -58,7 +59,7 @@ absl::StatusOr<std::optional<RestoreRecord>> ReadRestoreRecord(FileSystem& files
   JsonDocument document(*text);
   const JsonObject object = document.object();
   const RestoreRecord record{object.Get<std::string>("backup"), Index{object.Get<uint64_t>("index")},
-                             object.Get<uint64_t>("fingerprint")};
+                             object.Get<uint64_t>("fingerprint"), object.Get<bool>("adopts", false)};
   if (!document.ok()) return absl::DataLossError(absl::StrCat(path, ": ", document.status().message()));
   return record;
 }
@@ -66,7 +67,7 @@ absl::StatusOr<std::optional<RestoreRecord>> ReadRestoreRecord(FileSystem& files
 std::string EncodeRestoreRecord(const RestoreRecord& record) {
   JsonFields json;
   json.Text("backup", record.backup).Number("index", record.index.value).Number("fingerprint", record.fingerprint);
-  return json.Close() + "\n";
+  return json.BoolIfTrue("adopts", record.adopts).Close() + "\n";
 }
 
 absl::Status RemoveNodeFiles(FileSystem& files, const std::string& directory, const std::string& except = {}) {
@@ -270,13 +271,14 @@ class Founder {
 
   absl::Status ContinueAlone(const Confirm& confirm) {
     if (absl::Status status = Lock(); !status.ok()) return status;
-    if (interrupted_ && !interrupted_->backup.empty()) return CheckNotInterrupted(files_, directory_, node_.names);
+    if (interrupted_ && (interrupted_->adopts || !interrupted_->backup.empty()))
+      return CheckNotInterrupted(files_, directory_, node_.names);
     if (interrupted_ && HasFirstSnapshot(*interrupted_)) return Finish(*interrupted_);
     const absl::StatusOr<DirectoryReport> report = ReadOwnDirectory(node_);
     absl::Status status = report.ok() ? PlanAlone(*report) : report.status();
     if (status.ok()) status = OpenMachine();
     if (!status.ok()) return status;
-    if (interrupted_ && interrupted_->index && interrupted_->index == stored_index()) return ResumeAfterJump();
+    if (HasJumped()) return ResumeAfterJump();
 
     status = CheckReplayable(*report, machine_);
     // A state on disk is about to receive entries that may be uncommitted. It must never return to the old cluster.
@@ -287,6 +289,21 @@ class Founder {
     plan_.last = *last;
     if (confirm) status = confirm(plan_);
     return status.ok() ? Found(*last, {}) : status;
+  }
+
+  absl::Status Adopt() {
+    if (absl::Status status = Lock(); !status.ok()) return status;
+    if (interrupted_ && !interrupted_->adopts) return CheckNotInterrupted(files_, directory_, node_.names);
+    if (interrupted_ && HasFirstSnapshot(*interrupted_)) return Finish(*interrupted_);
+    const auto paths = NodeFiles(files_, directory_);
+    if (!paths.ok()) return paths.status();
+    if (!interrupted_ && !paths->empty()) return RecognizeEarlierAdoption();
+
+    plan_.members[node_.id] = AddressesOf(node_, node_.id);
+    absl::Status status = CheckAddresses(node_, plan_);
+    if (status.ok()) status = OpenMachine();
+    if (!status.ok()) return status;
+    return HasJumped() ? ResumeAfterJump() : Found({Term{1}, stored_index()}, {.adopts = true});
   }
 
  private:
@@ -302,6 +319,8 @@ class Founder {
   absl::Status OpenMachine() { return state_.open ? state_.open() : absl::OkStatus(); }
   Index stored_index() const { return machine_.stored() ? machine_.stored()->position.index : Index{}; }
 
+  bool HasJumped() const { return interrupted_ && interrupted_->index && interrupted_->index == stored_index(); }
+
   absl::Status MarkIncomplete(const RestoreRecord& record) {
     return files_.ReplaceAtomically(directory_ + kRestoring, EncodeRestoreRecord(record));
   }
@@ -314,6 +333,13 @@ class Founder {
     if (!same_contents && record.backup != finished->backup) return NotEmptyError(node_);
     if (absl::Status status = files_.SyncDirectory(directory_); !status.ok()) return status;
     return same_contents || record.fingerprint == 0 ? Restored::kEarlier : Restored::kFromOtherBackup;
+  }
+
+  absl::Status RecognizeEarlierAdoption() {
+    const auto finished = ReadRestoreRecord(files_, RestoredPath(directory_)).value_or(std::nullopt);
+    if (finished && finished->adopts && CheckUnusedSinceRestore(node_).ok()) return files_.SyncDirectory(directory_);
+    return absl::AlreadyExistsError(directory_ +
+                                    ": has a log already; start the node, or adopt the database in a new directory");
   }
 
   absl::Status PlanAlone(const DirectoryReport& report) {
@@ -460,6 +486,10 @@ absl::Status ContinueAlone(const StoppedNode& node, const State& state, const Ne
   return Founder(node, state, cluster).ContinueAlone(confirm);
 }
 
+absl::Status Adopt(const StoppedNode& node, const State& state, const NewCluster& cluster) {
+  return Founder(node, state, cluster).Adopt();
+}
+
 absl::Status ChangeAddresses(const StoppedNode& node, const Confirm& confirm) {
   const auto lock = LockDirectory(node);
   if (!lock.ok()) return lock.status();
@@ -505,7 +535,8 @@ absl::Status CheckNotInterrupted(FileSystem& files, const std::string& directory
   const auto interrupted = ReadRestoreRecord(files, directory + kRestoring);
   if (!interrupted.ok() || !*interrupted) return interrupted.status();
   const std::string& backup = (*interrupted)->backup;
-  const std::string operation = backup.empty() ? names.continue_alone : absl::StrCat(names.restore, " ", backup);
+  const char* const without_backup = (*interrupted)->adopts ? "Adopt" : names.continue_alone;
+  const std::string operation = backup.empty() ? without_backup : absl::StrCat(names.restore, " ", backup);
   return absl::FailedPreconditionError(absl::StrCat(directory, ": is incomplete; finish it by repeating ", operation));
 }
 

@@ -1,7 +1,7 @@
-// The operations on the data directory of a stopped node: restoring a backup, continuing alone, and changing the
-// members' addresses. raftly-server and the library both call them, and add only their own options and questions.
+// The operations on the data directory of a stopped node: restoring a backup, continuing alone, adopting a database,
+// and changing the members' addresses. raftly-server and the library add only their own options and questions.
 //
-// The first two create a new cluster of one node. While either is in progress, the data directory contains a file named
+// The first three create a new cluster of one node. While one is in progress, the data directory contains a file named
 // "restoring", which keeps a node from starting there. If the operation is interrupted, run it again to finish it. The
 // last step renames the file to "restored". An example of its contents:
 //
@@ -95,6 +95,8 @@ absl::StatusOr<Restored> Restore(const StoppedNode& node, const State& state, co
 // client. `confirm` does not run if an interrupted run cannot be undone any more.
 absl::Status ContinueAlone(const StoppedNode& node, const State& state, const NewCluster& cluster,
                            const Confirm& confirm = nullptr);
+// Founds the cluster on a state on disk that has no log. Fails with AlreadyExists if a node has run in the directory.
+absl::Status Adopt(const StoppedNode& node, const State& state, const NewCluster& cluster);
 // Writes the file of raft/storage/address_changes.h. The plan has no members if the log contains no addresses yet.
 absl::Status ChangeAddresses(const StoppedNode& node, const Confirm& confirm = nullptr);
 
@@ -103,7 +105,7 @@ absl::Status ChangeAddresses(const StoppedNode& node, const Confirm& confirm = n
 // Fails with FailedPrecondition if the identity file, or else the newest snapshot, names another application. Changes
 // nothing. The directory may be missing.
 absl::Status CheckApplication(FileSystem& files, const std::string& directory, const std::string& application);
-// Fails with FailedPrecondition if Restore() or ContinueAlone() was interrupted in the directory.
+// Fails with FailedPrecondition if Restore(), ContinueAlone() or Adopt() was interrupted in the directory.
 absl::Status CheckNotInterrupted(FileSystem& files, const std::string& directory, const Names& names);
 // Returns the AlreadyExists with which a restore refuses the data of a node.
 absl::Status NotEmptyError(const StoppedNode& node);

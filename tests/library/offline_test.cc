@@ -247,5 +247,59 @@ TEST_F(ServerTools, RefuseTheSnapshotsOfAnApplicationWhoseNameIsLost) {
   EXPECT_EQ(Text("a"), written_);
 }
 
+class Adopting : public Cluster {
+ protected:
+  Adopting() {
+    kind_ = Kind::kDisk;
+    written_ = "old;";
+  }
+  absl::Status AdoptAs(const NodeId& id) {
+    return Adopt(options(id), static_cast<DiskStateMachine&>(NewJournal(kind_, probe(id))->machine()));
+  }
+
+  const Files database_ = {{"state/journal", R"("old;")"}};
+};
+
+TEST_F(Adopting, NodesThatJoinGetTheExistingData) {
+  SetMembers({"a"});
+  EXPECT_TRUE(Fails(AdoptAs("a"), Code::kNotFound, "put the database there"));
+  WriteTree(options("a").directory, database_);
+  EXPECT_TRUE(Fails(TryStart("a"), Code::kFailedPrecondition, "Adopt"));
+  EXPECT_EQ(ReadTree(options("a").directory), database_);
+
+  ASSERT_EQ(AdoptAs("a"), absl::OkStatus());
+  options("a").accept_joins = true;
+  Start("a");
+  Write("new");
+  for (const char* name : {"b", "c"}) {
+    Join(name, "a");
+    WaitUntilVoter(name);
+    EXPECT_EQ(Text(name), "old;new;");
+  }
+  StopAll();
+  EXPECT_TRUE(Fails(AdoptAs("a"), Code::kAlreadyExists));
+}
+
+TEST_F(Adopting, SeveralNodesCannotAdoptTogether) {
+  SetMembers({"a", "b"});
+  WriteTree(options("a").directory, database_);
+  EXPECT_TRUE(Fails(AdoptAs("a"), Code::kInvalidArgument, "let the others join"));
+}
+
+TEST_F(Adopting, RestoreDoesNotReplaceADatabase) {
+  StartCluster({"a"});
+  ASSERT_EQ(node("a").Backup(Path("backup"), kTimeout), absl::OkStatus());
+  Stop("a");
+  WriteTree(options("a").directory, database_);
+  EXPECT_TRUE(
+      Fails(Restore(options("a"), NewJournal(kind_, probe("a"))->machine(), Path("backup")), Code::kAlreadyExists));
+  EXPECT_EQ(ReadTree(options("a").directory), database_);
+}
+
+TEST_F(Adopting, StateOnAFileSystemOfItsOwnIsNoDatabase) {
+  WriteTree(options("a").directory, {{"state/lost+found/x", ""}});
+  EXPECT_EQ(TryStart("a"), absl::OkStatus());
+}
+
 }  // namespace
 }  // namespace raftly::test

@@ -26,6 +26,7 @@
 #include "server/kv/store/kv_store.h"
 #include "tests/library/journal.h"
 #include "tests/node/scripted_node.h"
+#include "tests/support/disk_counter.h"
 #include "tests/support/faulty_files.h"
 
 namespace raftly::testing {
@@ -253,7 +254,9 @@ class OfflineInterruption : public Interruption,
     for (const auto& [path, contents] : before_)
       EXPECT_TRUE(path == "d/addresses" || files_.Contents(path) == contents) << path;
     if (call_ == OfflineCall::kRestore) {
-      EXPECT_EQ(files_.Everything(), before_);
+      auto now = files_.Everything();
+      std::erase_if(now, [](const auto& file) { return file.first.starts_with("d/state/raftly-new"); });
+      EXPECT_EQ(now, before_);
     }
     return false;
   }
@@ -455,6 +458,53 @@ TEST(IndexAfterRestore, IsFarAboveBackupAndExactInJavaScriptWithAnyClock) {
       EXPECT_LT(IndexAfterRestore(last, clock), Index{uint64_t{1} << 53});
     }
   }
+}
+
+class DatabaseInterruption : public Interruption {
+ protected:
+  // Opens the state as Node::Start does.
+  absl::Status Open() {
+    counter_ = std::make_shared<DiskCounter>();
+    machine_ = Adapt(counter_, "counter");
+    absl::Status status = ClaimDirectory(files_, node_);
+    if (status.ok()) status = ClaimState(files_, "d");
+    return status.ok() ? OpenState(shared_files_, "d", *machine_).status() : status;
+  }
+  absl::Status Adopt() {
+    DiskCounter counter;
+    return AdoptOn(shared_files_, node_, counter);
+  }
+  // Writes a counter without records.
+  void WriteDatabase(uint64_t count) {
+    std::string body, file;
+    PutBigEndian(body, count);
+    PutString(file, body);
+    PutBigEndian(file, Checksum(body));
+    files_.Put("d/state/counter", file);
+  }
+
+  const NodeOptions node_{.id = "a", .directory = "d", .application = "counter", .members = {{"a", "a:1"}}};
+  const std::shared_ptr<FileSystem> shared_files_{&files_, [](FileSystem*) {}};
+  std::shared_ptr<DiskCounter> counter_;
+  std::unique_ptr<RawStateMachine> machine_;
+};
+
+TEST_F(DatabaseInterruption, AdoptCanBeRepeated) {
+  const auto check = [&] {
+    if (!files_.Read("d/restored").ok()) {
+      EXPECT_THAT(Open().ToString(), ::testing::HasSubstr("Adopt"));
+    }
+    ASSERT_EQ(Adopt(), absl::OkStatus());
+    files_.Crash(random_, 64);
+    ASSERT_EQ(Open(), absl::OkStatus());
+    EXPECT_EQ(SmallNode(files_, {}, machine_.get()).Execute("increment"), "42");
+  };
+  EXPECT_GT(AtEveryStep([&] { WriteDatabase(41); }, [&] { Adopt().IgnoreError(); }, check), 10);
+}
+
+TEST_F(DatabaseInterruption, FirstStartCanBeRepeated) {
+  const auto start = [&] { return Open().ok() && SmallNode(files_, {}, machine_.get()).started.ok(); };
+  EXPECT_GT(AtEveryStep([] {}, start, [&] { EXPECT_TRUE(start()); }), 10);
 }
 
 }  // namespace
