@@ -3,6 +3,7 @@
 
 #include <map>
 #include <sstream>
+#include <stdexcept>
 #include <string>
 #include <string_view>
 
@@ -15,7 +16,13 @@ using Accounts = std::map<std::string, int>;
 inline Accounts OpeningBalances() { return {{"alice", 100}, {"bob", 100}, {"carol", 100}, {"dave", 100}}; }
 
 struct Transfer {
-  explicit Transfer(std::string_view command) { std::istringstream(std::string(command)) >> from >> to >> amount; }
+  // Throws if the command is no transfer. A newer version may execute it, so this one must stop instead of declining
+  // it.
+  explicit Transfer(std::string_view command) {
+    std::istringstream words{std::string(command)};
+    if (!(words >> from >> to >> amount) || !words.eof())
+      throw std::invalid_argument("unknown command: upgrade this node");
+  }
 
   std::string from;
   std::string to;

@@ -2,12 +2,16 @@
 //
 //   counter localhost:7101 localhost:7102 localhost:7103
 #include <iostream>
+#include <stdexcept>
 #include <string>
 
 #include "raftly/node.h"
 
 struct Counter : raftly::MemoryStateMachine {
-  std::string Apply(std::string_view /*command*/) override { return std::to_string(++count); }
+  std::string Apply(std::string_view command) override {
+    if (command != "increment") throw std::runtime_error("unknown command: upgrade this node");
+    return std::to_string(++count);
+  }
   std::string Save() const override { return std::to_string(count); }
   void Load(std::string_view state) override { count = std::stoull(std::string(state)); }
   uint64_t count = 0;

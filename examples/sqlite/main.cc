@@ -27,6 +27,7 @@ absl::StatusOr<std::string> Read(raftly::Node& node, const sql::SqlMachine& mach
 
 // Every attempt has the same id, so the cluster executes the statements at most once.
 absl::StatusOr<std::string> WriteWithId(raftly::Node& node, const std::string& id, const std::string& statements) {
+  if (absl::Status status = sql::CheckVersion(statements); !status.ok()) return status;
   return sql::Retry([&] { return node.Propose(statements, {.timeout = kAttemptTimeout, .request_id = id}); });
 }
 

@@ -50,7 +50,16 @@ absl::StatusOr<raftly::Records> SqlMachine::OpenDatabase() {
 
 // ---- Commands and queries ------------------------------------------------------------------------------------------
 
+absl::Status CheckVersion(std::string_view command) {
+  if (!command.starts_with("/* version ")) return absl::OkStatus();
+  return absl::InvalidArgumentError("the command needs a newer version of this program");
+}
+
 absl::Status SqlMachine::Apply(raftly::Batch& batch) {
+  // Stop instead of reporting an error in the result, because newer nodes execute the command.
+  for (const raftly::Batch::Command& command : batch.commands()) {
+    if (absl::Status status = CheckVersion(command.data); !status.ok()) return status;
+  }
   // An exporter reads the database file, so no checkpoint may change that file meanwhile.
   database_->SetAutomaticCheckpoints(export_.expired());
 

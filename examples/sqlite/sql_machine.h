@@ -11,6 +11,10 @@
 
 namespace sql {
 
+// A command that needs a newer version of this program or of SQLite begins with a comment such as "/* version 2 */".
+// Returns InvalidArgument for any such command, because this is version 1.
+absl::Status CheckVersion(std::string_view command);
+
 class SqlMachine : public raftly::DiskStateMachine {
  public:
   // raftly/state_machine.h describes what the node expects of these five methods.

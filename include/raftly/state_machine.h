@@ -7,8 +7,11 @@
 // never run on the protocol's thread. But a leader whose state machine falls 5 s behind that of another voter transfers
 // leadership to that voter.
 //
-// Errors: an exception or an error from any method stops that node. A command that the application refuses is not an
-// error. Say so in its result.
+// Errors: an exception or an error from a method stops that node, except from DiskStateMachine::Save.
+// - Validate a command before you propose it, because one that makes Apply fail stops every node.
+// - Refuse wrong contents, such as an overdraft, in the result. All versions of your program must agree on that.
+// - Stop on a command or a snapshot of an unknown type or version. Newer nodes execute it, so a node that refused it
+//   would have a different state for ever. See "Upgrade your application" in docs/library.md.
 #pragma once
 
 #include <cstddef>

@@ -21,6 +21,7 @@ class MemoryJournal : public AnyJournal, public MemoryStateMachine {
   StateMachine& machine() override { return *this; }
   std::string Apply(std::string_view command) override {
     probe_.Enter("Apply").IgnoreError();
+    probe_.CheckVersionOf(command);
     return Append(text, command);
   }
   std::string Save() const override {
@@ -29,6 +30,7 @@ class MemoryJournal : public AnyJournal, public MemoryStateMachine {
   }
   void Load(std::string_view state) override {
     probe_.Enter("Load").IgnoreError();
+    probe_.CheckVersionOf(state);
     text = state;
   }
 
@@ -51,6 +53,7 @@ class DiskJournal : public AnyJournal, public DiskStateMachine {
   absl::Status Apply(Batch& batch) override {
     for (Batch::Command& command : batch.commands()) {
       if (absl::Status status = probe_.Enter("Apply"); !status.ok()) return status;
+      probe_.CheckVersionOf(command.data);
       command.result = Append(text, command.data);
     }
     for (const auto& [key, value] : batch.ChangedRecords()) records_[key] = value;
@@ -75,6 +78,7 @@ class DiskJournal : public AnyJournal, public DiskStateMachine {
 
   // Deletes the old state first, so that a failure leaves an empty one.
   absl::StatusOr<Records> Load(const std::string& file) override {
+    probe_.CheckVersionOf(storage_->Read(file, 0, 1 << 20).value_or(""));
     absl::Status status = storage_->Remove(kFile);
     if (status.ok()) status = probe_.Enter("Load");
     if (status.ok()) status = storage_->Rename(file, kFile);

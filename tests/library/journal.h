@@ -1,10 +1,12 @@
 // A small application for tests, in memory and on disk. Its state is the list of the commands that it has applied.
 #pragma once
 
+#include <atomic>
 #include <condition_variable>
 #include <map>
 #include <memory>
 #include <mutex>
+#include <stdexcept>
 #include <string>
 
 #include "absl/status/status.h"
@@ -27,10 +29,17 @@ class Probe {
   void Set(const std::string& method, Fault fault);
   void Clear();
   int calls(const std::string& method) const;
+  // Version 1 of the application stops on a command or a snapshot that contains "v2".
+  void SetVersion(int version) { version_ = version; }
+  void CheckVersionOf(std::string_view data) const {
+    if (version_ < 2 && data.find("v2") != data.npos) throw std::runtime_error("upgrade this node");
+  }
+
   // The application calls this at the start of each method.
   absl::Status Enter(const std::string& method);
 
  private:
+  std::atomic<int> version_ = 2;
   mutable std::mutex mutex_;
   std::condition_variable changed_;
   std::map<std::string, Fault> faults_;

@@ -322,5 +322,57 @@ TEST_P(FailingMachine, StopsTheNodeAndLosesNothing) {
   EXPECT_EQ(Text("a"), written_);
 }
 
+// Follows "Upgrade your application" in docs/library.md.
+class Upgrading : public ClusterOfKind {
+ protected:
+  void SetUp() override {
+    for (const NodeId& id : all_) probe(id).SetVersion(1);
+    StartCluster(all_);
+    Write("v1");
+  }
+  void Upgrade(const NodeId& id) {
+    Stop(id);
+    probe(id).SetVersion(2);
+    Start(id);
+    ASSERT_TRUE(Eventually([&] { return node(id).status().ready; }));
+  }
+  void ExpectDownUntilUpgraded(const NodeId& id) {
+    EXPECT_TRUE(Fails(WaitForError(id), Code::kInternal, "upgrade this node"));
+    const absl::Status restart = TryStart(id);
+    EXPECT_TRUE(Fails(restart.ok() ? WaitForError(id) : restart, Code::kInternal, "upgrade this node"));
+    Upgrade(id);
+    for (const NodeId& each : all_) EXPECT_EQ(Text(each), written_);
+  }
+
+  const std::vector<NodeId> all_ = {"a", "b", "c"};
+};
+
+INSTANTIATE_TEST_SUITE_P(, Upgrading, ::testing::Values(Kind::kMemory, Kind::kDisk), KindName);
+
+TEST_P(Upgrading, TwoStepsKeepAllNodesEqual) {
+  for (const NodeId& id : all_) {
+    Upgrade(id);
+    Write("v1");
+  }
+  Write("v2");
+  for (const NodeId& id : all_) EXPECT_EQ(Text(id), written_);
+}
+
+TEST_P(Upgrading, EarlyCommandStopsTheOldNode) {
+  for (const char* id : {"a", "b"}) Upgrade(id);
+  ASSERT_EQ(Retry("a", "v2", NewId("a")), "2");
+  written_ += "v2;";
+  ExpectDownUntilUpgraded("c");
+}
+
+TEST_P(Upgrading, EarlySnapshotStopsTheOldNode) {
+  for (const char* id : {"a", "b"}) Upgrade(id);
+  Stop("c");
+  Write("v2");
+  for (const char* id : {"a", "b"}) WriteUntilCompacted(id);
+  Start("c");
+  ExpectDownUntilUpgraded("c");
+}
+
 }  // namespace
 }  // namespace raftly::test

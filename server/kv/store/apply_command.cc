@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "base/json.h"
 #include "base/parse_number.h"
+#include "raftly/advanced/check.h"
 
 namespace raftly {
 namespace {
@@ -52,26 +53,32 @@ class TransactionRunner {
     if (!results_.empty()) results_ += ',';
     absl::StrAppend(&results_, "{\"op\":\"", std::string(ToString(step.op)), "\",\"key\":");
     AppendJsonString(results_, step.key);
-    if (step.op == Step::Op::kGet) return AppendResult(current);
-    if (step.op == Step::Op::kDelete) {
-      changes_[step.key] = std::nullopt;
-      return AppendResult(nullptr);
+    switch (step.op) {
+      case Step::Op::kGet:
+        return AppendResult(current);
+      case Step::Op::kDelete:
+        changes_[step.key] = std::nullopt;
+        return AppendResult(nullptr);
+      case Step::Op::kPut:
+        return Write(Command::Op::kPut, step, current);
+      case Step::Op::kAdd:
+        return Write(Command::Op::kAdd, step, current);
+      case Step::Op::kAppend:
+        return Write(Command::Op::kAppend, step, current);
     }
-    Command command{.op = step.op == Step::Op::kAdd      ? Command::Op::kAdd
-                          : step.op == Step::Op::kAppend ? Command::Op::kAppend
-                                                         : Command::Op::kPut,
-                    .key = step.key,
-                    .value = step.value,
-                    .delta = step.delta,
-                    .lease = step.lease};
-    const WriteOutcome outcome = EvaluateCommand(command, current, before_);
-    if (outcome.kind != WriteOutcome::Kind::kDone) return outcome.kind;
-    changes_[step.key] = VersionedValue{Bytes(std::move(command.value)), at_, command.lease};
-    return AppendResult(&*changes_[step.key], step.op != Step::Op::kPut);
+    RAFTLY_CHECK(false, "the decoder returns only known operations");
   }
   const std::string& results() const { return results_; }
 
  private:
+  WriteOutcome::Kind Write(Command::Op op, const Step& step, const VersionedValue* current) {
+    Command command{.op = op, .key = step.key, .value = step.value, .delta = step.delta, .lease = step.lease};
+    const WriteOutcome outcome = EvaluateCommand(command, current, before_);
+    if (outcome.kind != WriteOutcome::Kind::kDone) return outcome.kind;
+    changes_[step.key] = VersionedValue{Bytes(std::move(command.value)), at_, command.lease};
+    return AppendResult(&*changes_[step.key], op != Command::Op::kPut);
+  }
+
   // Appends a key's version to the JSON result of a transaction step. If `value` is true, appends the key's value too.
   // `current` is null if the key does not exist.
   WriteOutcome::Kind AppendResult(const VersionedValue* current, bool value = true) {
