@@ -1,5 +1,7 @@
 #include "library/metrics.h"
 
+#include "absl/strings/str_replace.h"
+
 namespace raftly {
 
 void EventCounters::OnEvent(const NodeEvent& event) {
@@ -19,26 +21,34 @@ void EventCounters::OnEvent(const NodeEvent& event) {
   }
 }
 
-std::map<std::string, double> EventCounters::Collect(const NodeStatus& status) const {
+std::map<std::string, double> EventCounters::Collect(const Node::Status& status, const NodeStatus& raft) const {
   MutexLock lock(mutex_);
-  return {{"raft_current_term", status.term.value},
-          {"raft_is_leader", status.role == Role::kLeader},
-          {"raft_has_leader", !status.leader.empty()},
-          {"raft_commit_index", status.commit_index.value},
-          {"raft_applied_index", status.last_applied.value},
-          {"raft_snapshot_index", status.snapshot_index.value},
-          {"raft_log_bytes", status.log_bytes},
-          {"raft_disk_has_space", status.has_space},
-          {"raft_open_proposals", status.open_proposals},
-          {"raft_proposals_total", proposals_.count},
-          {"raft_proposal_seconds_total", proposals_.seconds},
-          {"raft_failed_proposals_total", failed_proposals_.count},
-          {"raft_log_syncs_total", log_syncs_.count},
-          {"raft_log_sync_seconds_total", log_syncs_.seconds},
-          {"raft_snapshots_total", snapshots_.count},
-          {"raft_snapshot_seconds_total", snapshots_.seconds},
-          {"raft_leader_changes_total", leader_changes_.count},
-          {"raft_corruptions_total", corruptions_.count}};
+  std::map<std::string, double> metrics = {{"raft_ready", status.ready},
+                                           {"raft_stopped", !status.error.ok()},
+                                           {"raft_current_term", status.term.value},
+                                           {"raft_is_leader", status.role == Role::kLeader},
+                                           {"raft_has_leader", !status.leader.empty()},
+                                           {"raft_commit_index", status.commit_index.value},
+                                           {"raft_applied_index", status.applied_index.value},
+                                           {"raft_snapshot_index", raft.snapshot_index.value},
+                                           {"raft_log_bytes", raft.log_bytes},
+                                           {"raft_disk_has_space", raft.has_space},
+                                           {"raft_open_proposals", raft.open_proposals},
+                                           {"raft_proposals_total", proposals_.count},
+                                           {"raft_proposal_seconds_total", proposals_.seconds},
+                                           {"raft_failed_proposals_total", failed_proposals_.count},
+                                           {"raft_log_syncs_total", log_syncs_.count},
+                                           {"raft_log_sync_seconds_total", log_syncs_.seconds},
+                                           {"raft_snapshots_total", snapshots_.count},
+                                           {"raft_snapshot_seconds_total", snapshots_.seconds},
+                                           {"raft_leader_changes_total", leader_changes_.count},
+                                           {"raft_corruptions_total", corruptions_.count}};
+  for (const auto& [id, member] : status.members) {
+    const std::string label = "{member=\"" + absl::StrReplaceAll(id, {{"\\", "\\\\"}, {"\"", "\\\""}}) + "\"}";
+    if (member.answers) metrics["raft_member_answers" + label] = *member.answers;
+    if (member.lag) metrics["raft_member_lag_entries" + label] = static_cast<double>(*member.lag);
+  }
+  return metrics;
 }
 
 }  // namespace raftly

@@ -7,14 +7,15 @@
 #include "base/mutex.h"
 #include "raft/node/node_status.h"
 #include "raft/state/observer.h"
+#include "raftly/node.h"
 
 namespace raftly {
 
 class EventCounters : public NodeObserver {
  public:
   void OnEvent(const NodeEvent& event) override;
-  // Returns the counters, together with the gauges of `status`.
-  std::map<std::string, double> Collect(const NodeStatus& status) const;
+  // Returns the counters, together with the gauges of `status`. `raft` adds what the application cannot see there.
+  std::map<std::string, double> Collect(const Node::Status& status, const NodeStatus& raft) const;
 
  private:
   struct Total {

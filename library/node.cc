@@ -1,13 +1,13 @@
 #include "raftly/node.h"
 
 #include <atomic>
+#include <cstdio>
 #include <future>
 #include <set>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "base/clock.h"
-#include "base/net/node_certificate.h"
 #include "library/backup.h"
 #include "library/directory.h"
 #include "library/host.h"
@@ -16,6 +16,7 @@
 #include "library/logging/node_logger.h"
 #include "library/metrics.h"
 #include "library/open_requests.h"
+#include "library/peer_certificates.h"
 #include "library/randomness.h"
 #include "raft/machine/envelope.h"
 #include "raft/machine/user_code.h"
@@ -26,7 +27,6 @@
 #include "raft/storage/partial_backup.h"
 #include "raftly/advanced/adapter.h"
 #include "raftly/advanced/check.h"
-#include "transport/grpc/grpc_credentials.h"
 
 namespace raftly {
 namespace {
@@ -42,14 +42,13 @@ thread_local const Node* owner_of_thread = nullptr;
 thread_local bool thread_may_block = true;
 thread_local bool is_callback_thread = false;
 
-absl::StatusOr<std::shared_ptr<PeerCredentials>> ReadCredentials(const TlsOptions& tls, const NodeId& self) {
-  if (tls.certificate.empty()) return std::shared_ptr<PeerCredentials>();
-  const TlsFiles files{.certificate = {"tls.certificate", tls.certificate, /*is_option=*/true},
-                       .key = {"tls.key", tls.key, /*is_option=*/true},
-                       .ca_certificates = {"tls.ca_certificates", tls.ca_certificates, /*is_option=*/true}};
-  const absl::StatusOr<TlsMaterial> material = ReadTlsFilesOfNode(files, self);
-  if (!material.ok()) return absl::InvalidArgumentError(material.status().message());
-  return PeerCredentials::Create(*material);
+// Returns null if TLS is off.
+absl::StatusOr<std::unique_ptr<PeerCertificates>> ReadCertificates(const TlsOptions& tls, const NodeId& self) {
+  if (tls.certificate.empty()) return nullptr;
+  return PeerCertificates::Read({.certificate = {"tls.certificate", tls.certificate, /*is_option=*/true},
+                                 .key = {"tls.key", tls.key, /*is_option=*/true},
+                                 .ca_certificates = {"tls.ca_certificates", tls.ca_certificates, /*is_option=*/true}},
+                                self);
 }
 
 // Whether the request had no effect, and another attempt may succeed once a leader is known.
@@ -57,11 +56,24 @@ bool LacksLeader(const absl::Status& status) {
   return (absl::IsFailedPrecondition(status) && !IsSecondCluster(status)) || absl::IsAborted(status);
 }
 
+void DescribeReplication(const NodeStatus& leader, std::map<NodeId, Node::Member>& members) {
+  for (auto& [id, member] : members) {
+    const auto peer = std::ranges::find(leader.peers, id, &PeerStatus::id);
+    if (id == leader.id) {
+      member.answers = true;
+      member.lag = 0;
+    } else if (peer != leader.peers.end()) {
+      if (!peer->awaiting_first_reply) member.answers = peer->reachable;
+      if (peer->match) member.lag = leader.commit_index - std::min(leader.commit_index, peer->match);
+    }
+  }
+}
+
 // Each kind of request has one private method, whose callback runs on any thread and does not block. The public forms
 // wrap that method with Wait or with Deliver.
 class RunningNode final : public Node, private NodeObserver {
  public:
-  RunningNode(NodeOptions options, StateMachine& machine, std::shared_ptr<PeerCredentials> credentials);
+  RunningNode(NodeOptions options, StateMachine& machine, std::unique_ptr<PeerCertificates> certificates);
   ~RunningNode() override;
   absl::Status Open();
 
@@ -210,6 +222,7 @@ class RunningNode final : public Node, private NodeObserver {
   void ReleaseBackupPath(const std::string& path);
 
   void Fail(const absl::Status& why);
+  void Tolerate(const absl::Status& status);
   Logger::Sink LogSink();
   void Lead(Term term, std::stop_token lost);
   void ReportMetrics();
@@ -230,9 +243,12 @@ class RunningNode final : public Node, private NodeObserver {
   ThreadLoop backups_{"raftly-backup"};
   const Logger log_;
   NodeLogger node_logger_{log_, {.self = options_.id, .given = MembersOf(options_)}};
+  LogRateLimiter exceptions_{std::chrono::minutes(1)};  // used only on the event loop
   EventCounters counters_;
   LeadershipWatch leadership_;
   Observers observers_{{this, &node_logger_, &leadership_}};
+  const std::unique_ptr<PeerCertificates> certificates_;  // null without TLS
+  std::optional<FileWatch> file_watch_;
   NodeHost host_;
   OpenRequests requests_{loop()};
   std::unique_ptr<FileLock> state_lock_;
@@ -245,14 +261,15 @@ class RunningNode final : public Node, private NodeObserver {
 
 // ---- Starting and stopping ------------------------------------------------------------------------------------------
 
-RunningNode::RunningNode(NodeOptions options, StateMachine& machine, std::shared_ptr<PeerCredentials> credentials)
+RunningNode::RunningNode(NodeOptions options, StateMachine& machine, std::unique_ptr<PeerCertificates> certificates)
     : options_(std::move(options)),
       log_(options_.id, options_.log_level, /*fd=*/2, LogSink()),
       leadership_([this](Term term, std::stop_token lost) { Lead(term, std::move(lost)); },
                   [this](std::stop_source source) {
                     losses_.Post([source = std::move(source)]() mutable { source.request_stop(); });
                   }),
-      host_(options_, log_, std::move(credentials),
+      certificates_(std::move(certificates)),
+      host_(options_, log_, certificates_ ? certificates_->credentials() : nullptr,
             [this](const NodeId& node, const std::string& why) {
               node_logger_.OnPeerIdentityMismatch(node, why, loop().Now());
             }),
@@ -282,6 +299,10 @@ absl::Status RunningNode::Open() {
   if (absl::Status status = raft_->Start(); !status.ok()) return status;
   started_ = true;
   RemoveMarkerOfNewState(*host_.files(), options_.directory).IgnoreError();  // The next start repeats it.
+  if (certificates_ != nullptr) {
+    file_watch_.emplace(std::vector{certificates_->ToWatch("certificates (NodeOptions::tls)", log_)}, log_);
+    file_watch_->Start();
+  }
   if (joiner_ != nullptr) joiner_->Start();
   if (options_.on_metrics) callbacks_.Post([this] { ReportMetrics(); });
   return absl::OkStatus();
@@ -289,6 +310,7 @@ absl::Status RunningNode::Open() {
 
 RunningNode::~RunningNode() {
   RAFTLY_CHECK(owner_of_thread != this, "a node cannot be destroyed by its own callback or state machine");
+  file_watch_.reset();
   leadership_.Stop();
   if (started_) HandOver();
   requests_.Close(StoppingError());
@@ -322,6 +344,15 @@ void RunningNode::Fail(const absl::Status& why) {
   raft_->Abort(why);
 }
 
+// Reports an exception from code that only observes the node.
+void RunningNode::Tolerate(const absl::Status& status) {
+  if (status.ok()) return;
+  loop().Post([this, reason = std::string(status.message())] {
+    if (exceptions_.Allow(reason, loop().Now()))
+      log_.Warn("a function of the application has failed: the node goes on", {{"reason", reason}});
+  });
+}
+
 void RunningNode::OnEvent(const NodeEvent& event) {
   if (const auto* fatal = std::get_if<FatalError>(&event)) Fail(fatal->why);
 }
@@ -343,6 +374,7 @@ Node::Status RunningNode::status() const {
   result.role = raft.role;
   result.leader = raft.leader;
   result.ready = raft.ready;
+  if (raft.role == Role::kLeader) DescribeReplication(raft, result.members);
   return result;
 }
 
@@ -356,7 +388,7 @@ Logger::Sink RunningNode::LogSink() {
     callbacks_.Post([this, level, line = std::move(line)] {
       --queued_log_lines_;
       const absl::Status status = CallUserCode("the function NodeOptions::log", [&] { options_.log(level, line); });
-      if (!status.ok()) Fail(status);
+      if (!status.ok()) std::fputs(absl::StrCat(line, " (", status.message(), ")\n").c_str(), stderr);
     });
   };
 }
@@ -369,7 +401,11 @@ void RunningNode::Lead(Term term, std::stop_token lost) {
 }
 
 void RunningNode::ReportMetrics() {
-  if (!Guard("on_metrics", [&] { options_.on_metrics(counters_.Collect(raft_->status())); }).ok()) return;
+  std::map<std::string, double> metrics = counters_.Collect(status(), raft_->status());
+  if (certificates_ != nullptr)
+    metrics["raft_certificate_expires_in_seconds"] =
+        static_cast<double>(certificates_->expires_at_ms() - WallClockMs()) / 1000;
+  Tolerate(CallUserCode("on_metrics", [&] { options_.on_metrics(metrics); }));
   callbacks_.PostAt(callbacks_.Now() + kMetricsInterval, [this] { ReportMetrics(); });
 }
 
@@ -442,7 +478,7 @@ void RunningNode::BeginRead(Freshness freshness, Duration timeout, Callback<absl
 absl::Status RunningNode::RunRead(Freshness freshness, absl::FunctionRef<void()> read, Duration timeout) {
   return Wait<absl::Status>([&](Callback<absl::Status> done) {
     BeginRead(freshness, timeout, [this, read, done = std::move(done)](const absl::Status& status) mutable {
-      done(status.ok() ? Guard("the function of Read", read) : status);
+      done(status.ok() ? CallUserCode("the function of Read", read) : status);
     });
   });
 }
@@ -451,7 +487,7 @@ absl::Status RunningNode::RunRead(Freshness freshness, absl::FunctionRef<void()>
 Node::Callback<absl::Status> RunningNode::DeliverRead(Callback<absl::Status> done) {
   return [this, done = std::move(done)](absl::Status status) mutable {
     if (!status.ok() || !done) return Deliver(std::move(done))(status);
-    Guard("the callback of Read", [&] { done(status); }).IgnoreError();
+    Tolerate(CallUserCode("the callback of Read", [&] { done(status); }));
   };
 }
 
@@ -558,9 +594,9 @@ void RunningNode::BeginBackup(const std::string& path, Duration timeout, Callbac
 absl::StatusOr<std::unique_ptr<Node>> Node::Start(NodeOptions options, StateMachine& machine) {
   if (absl::Status status = CheckOptions(options); !status.ok()) return status;
   if (absl::Status status = CheckUnused(machine); !status.ok()) return status;
-  absl::StatusOr<std::shared_ptr<PeerCredentials>> credentials = ReadCredentials(options.tls, options.id);
-  if (!credentials.ok()) return credentials.status();
-  auto node = std::make_unique<RunningNode>(std::move(options), machine, *std::move(credentials));
+  absl::StatusOr<std::unique_ptr<PeerCertificates>> certificates = ReadCertificates(options.tls, options.id);
+  if (!certificates.ok()) return absl::InvalidArgumentError(certificates.status().message());
+  auto node = std::make_unique<RunningNode>(std::move(options), machine, *std::move(certificates));
   if (absl::Status status = node->Open(); !status.ok()) return WithLibraryCall(status);
   MarkUsed(machine);
   return node;

@@ -1,6 +1,8 @@
 // Reads the TLS files with which a node identifies itself to its peers.
 #pragma once
 
+#include <algorithm>
+#include <cstdint>
 #include <string>
 
 #include "absl/status/statusor.h"
@@ -17,5 +19,11 @@ absl::StatusOr<TlsMaterial> ReadTlsFilesOfNode(const TlsFiles& files, const std:
 // PEM `authorities` or by one that the machine trusts. An empty argument skips its check.
 absl::StatusOr<TlsMaterial> ReadHttpsFilesOfNode(const TlsFiles& files, const std::string& host,
                                                  const std::string& authorities);
+
+// Whether it is time to warn of a certificate's expiry: 30 days ahead. A short-lived certificate counts only in the
+// last fifth of its lifetime, because tools renew certificates after about two thirds of it.
+inline bool ExpiresSoon(int64_t lifetime_ms, int64_t expires_in_ms) {
+  return expires_in_ms < std::min(int64_t{30} * 24 * 60 * 60 * 1000, lifetime_ms / 5);
+}
 
 }  // namespace raftly

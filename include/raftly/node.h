@@ -11,7 +11,8 @@
 // callback or the state machine, a blocking form fails with FailedPrecondition, because it could wait for itself.
 //
 // An exception from a callback, or an error of the state machine or the disk, stops the node for good. The node logs
-// the cause, Status::error holds it, and all further requests fail with Unavailable.
+// the cause, Status::error holds it, and all further requests fail with Unavailable. Exceptions from the functions of
+// reads, from NodeOptions::log and from NodeOptions::on_metrics stop no node.
 //
 // Errors: a request that fails with one of these codes may still take effect.
 //   DeadlineExceeded     there was no result before the timeout
@@ -24,7 +25,7 @@
 //   Aborted              the leader has changed
 //   ResourceExhausted    too many requests are open, or the disks are full
 //   InvalidArgument      the request is wrong, for example a command of more than 3 MiB
-//   Internal             the function that was passed to Read has thrown an exception, which stops the node
+//   Internal             the function that was passed to Read has thrown an exception
 #pragma once
 
 #include <chrono>
@@ -64,6 +65,9 @@ class Node {
   struct Member {
     std::string address;    // as "host:port"
     bool is_voter = false;  // false for a learner, and while a new member catches up
+    // Only the leader knows the next two, and a new leader needs a moment to find out.
+    std::optional<bool> answers = {};  // whether the member has answered within the last election timeout
+    std::optional<uint64_t> lag = {};  // how many committed entries it lacks; unknown until it has acknowledged one
   };
   struct Status {
     NodeId id;

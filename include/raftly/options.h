@@ -19,7 +19,7 @@ class Transport;
 
 enum class LogLevel { kDebug, kInfo, kWarn, kError };
 
-// The paths of three PEM files for mutual TLS between nodes.
+// The paths of three PEM files for mutual TLS between nodes. The node reads them again when they change.
 struct TlsOptions {
   std::string certificate = {};      // It must name the node with the URI "raftly:<id>".
   std::string key = {};              // the private key, without a passphrase

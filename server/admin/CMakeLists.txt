@@ -8,7 +8,7 @@ if(NOT RAFTLY_BUILD_SERVER)
 endif()
 # The server's start-up, configuration and metrics.
 add_library(raftly_server_lib STATIC
-  exit_status.cc config/file_watch.cc health_check.cc cluster_joiner.cc
+  exit_status.cc health_check.cc cluster_joiner.cc
   metrics/http_metrics.cc metrics/integrity_metrics.cc metrics/metrics.cc metrics/node_metrics.cc metrics/process_metrics.cc metrics/prometheus_helpers.cc
   metrics/snapshot_metrics.cc node_environment.cc config/options.cc config/local_address.cc config/memory_size.cc remedy.cc replica_config.cc
   config/credentials.cc server.cc telemetry.cc config/flag_sources.cc config/usage.cc node_reporter.cc metrics/health_metrics.cc)

@@ -337,5 +337,23 @@ TEST_F(Membership, CallInTheRefusalMovesAFounderOffLoopback) {
   OnLeader([](Node& leader) { return leader.AddMember("b", "b.invalid:1"); });
 }
 
+TEST_F(Connections, NodeWarnsOfExpiryAndLoadsRenewedFiles) {
+  UseTls("a", authority_);
+  const TlsOptions tls = options("a").tls;
+  const Signed old = authority_.Sign({.names = "URI:raftly:a", .valid_from = -100'000});
+  WriteFile(tls.certificate, old.certificate);
+  WriteFile(tls.key, old.key);
+  options("a").accept_joins = true;
+  StartCluster({"a"});
+  EXPECT_TRUE(Eventually([&] { return Log("a").find("a certificate expires soon") != std::string::npos; }));
+
+  // The second node accepts only the renewed certificate.
+  const Authority next("next");
+  for (const char* name : {"a", "b"}) UseTls(name, next);
+  WriteFile(tls.ca_certificates, next.certificate());
+  Join("b", "a");
+  WaitUntilVoter("b");
+}
+
 }  // namespace
 }  // namespace raftly::test

@@ -226,16 +226,12 @@ TEST_F(FailingCode, ExceptionFromCallbackStopsTheNode) {
   ExpectStoppedAndLogged("a", "planted");
 }
 
-TEST_F(FailingCode, ExceptionFromReadCallbackStopsTheNode) {
+TEST_F(FailingCode, ExceptionFromReadFailsOnlyThatRead) {
   StartCluster({"a"});
+  EXPECT_TRUE(Fails(node("a").Read(kThrow, kTimeout), Code::kInternal, "planted"));
   node("a").Read(kTimeout, kThrow);
-  ExpectStoppedAndLogged("a", "planted");
-}
-
-TEST_F(FailingCode, ExceptionFromBlockingReadFailsThatReadAndStopsTheNode) {
-  StartCluster({"a"});
-  EXPECT_FALSE(node("a").Read([]() -> int { throw std::runtime_error("planted"); }).ok());
-  ExpectStoppedAndLogged("a", "planted");
+  EXPECT_TRUE(Eventually([&] { return Log("a").find("planted") != std::string::npos; }));
+  Write("x");
 }
 
 TEST_F(FailingCode, ExceptionFromOnLeadingStopsTheNode) {
@@ -244,16 +240,44 @@ TEST_F(FailingCode, ExceptionFromOnLeadingStopsTheNode) {
   ExpectStoppedAndLogged("a", "planted");
 }
 
-TEST_F(FailingCode, ExceptionFromMetricsHookStopsTheNode) {
-  options("a").on_metrics = kThrow;
+TEST_F(FailingCode, ExceptionsFromLogAndMetricsStopNothing) {
+  const auto calls = std::make_shared<std::atomic<int>>(0);
+  options("a").log = kThrow;
+  options("a").on_metrics = [calls](const auto&) { kThrow(++*calls); };
   Start("a");
-  ExpectStoppedAndLogged("a", "planted");
+  EXPECT_TRUE(Eventually([&] { return *calls >= 2; }));
+  Write("x");
 }
 
-TEST_F(FailingCode, ExceptionFromLogHookStopsTheNode) {
-  options("a").log = kThrow;
-  Start("a");
-  ExpectStopped("a", "planted");
+TEST_F(FailingCode, MetricsShowAMissingMemberAndAStoppedNode) {
+  struct Latest {
+    std::mutex mutex;
+    std::map<std::string, double> metrics;
+  };
+  const auto latest = std::make_shared<Latest>();
+  options("a").on_metrics = [latest](const auto& metrics) {
+    const std::lock_guard lock(latest->mutex);
+    latest->metrics = metrics;
+  };
+  const auto metric = [&](const std::string& name) {
+    const std::lock_guard lock(latest->mutex);
+    return latest->metrics.contains(name) ? latest->metrics.at(name) : -1;
+  };
+  StartCluster({"a"});
+  Join("b", "a");
+  OnLeader([&](Node& leader) { return leader.AddLearner("b", address("b")); });
+  ASSERT_TRUE(Eventually([&] { return node("a").status().members["b"].lag == 0u && metric("raft_ready") == 1; }));
+  EXPECT_EQ(node("b").status().members["a"].answers, std::nullopt);
+
+  Stop("b");
+  Write("x");
+  EXPECT_TRUE(Eventually([&] {
+    return metric(R"(raft_member_answers{member="b"})") == 0 && metric(R"(raft_member_lag_entries{member="b"})") > 0;
+  }));
+
+  node("a").Propose("x", {}, kThrow);
+  ASSERT_TRUE(Eventually([&] { return metric("raft_stopped") == 1; }));
+  for (const char* name : {"raft_is_leader", "raft_has_leader", "raft_ready"}) EXPECT_EQ(metric(name), 0) << name;
 }
 
 TEST_F(FailingCode, StoppedLeaderIsReplacedAndEndsOnLeading) {
@@ -265,7 +289,7 @@ TEST_F(FailingCode, StoppedLeaderIsReplacedAndEndsOnLeading) {
   };
   StartCluster({"a", "b", "c"});
   const NodeId first = Leader();
-  node(first).Read(kTimeout, kThrow);
+  node(first).NewRequestId(kTimeout, kThrow);
   ExpectStopped(first, "planted");
   Write("x");
   for (const char* name : {"a", "b", "c"}) {

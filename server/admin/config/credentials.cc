@@ -10,7 +10,6 @@
 #include "base/net/node_certificate.h"
 #include "raftly/advanced/check.h"
 #include "server/http/engine/tls_context.h"
-#include "transport/grpc/grpc_credentials.h"
 
 namespace raftly {
 namespace {
@@ -67,11 +66,11 @@ void Credentials::UpdateValidity() {
       reports.push_back(ReportOf(source, one, /*is_authority=*/&one != &chain.front()));
     }
   };
-  const std::vector<CertificateInfo> chain = FindChain(peer_material_.certificate, peer_material_.ca_certificates);
+  const std::vector<CertificateInfo> chain = FindChain(PeerMaterial().certificate, PeerMaterial().ca_certificates);
   add_chain(options_.tls.certificate, chain);
   if (!chain.empty()) reports.front().untrusted = std::ranges::none_of(chain, &CertificateInfo::is_trusted);
   // Other nodes check the certificate for HTTPS against -tls-ca. Its authority may also be one that the machine trusts.
-  add_chain(options_.http_tls.certificate, FindChain(http_material_.certificate, peer_material_.ca_certificates));
+  add_chain(options_.http_tls.certificate, FindChain(http_material_.certificate, PeerMaterial().ca_certificates));
   // We do not know which authority has signed the certificates of clients. But none is valid after the last one
   // expires.
   if (const auto last = FindLastToExpire(http_material_.ca_certificates))
@@ -94,53 +93,48 @@ std::string Credentials::file_error() const {
 
 absl::Status Credentials::ReadPeers() {
   if (!options_.tls.configured()) return absl::OkStatus();
-  auto material = ReadTlsFilesOfNode(options_.tls, options_.id);
-  if (!material.ok()) return material.status();
-  peer_material_ = *std::move(material);
-  auto created = PeerCredentials::Create(peer_material_);
-  if (!created.ok()) return created.status();
-  peers_ = *std::move(created);
+  auto read = PeerCertificates::Read(options_.tls, options_.id);
+  if (!read.ok()) return read.status();
+  peers_ = *std::move(read);
   return absl::OkStatus();
 }
 
 absl::StatusOr<bool> Credentials::ReloadPeerCertificates() {
-  auto material = ReadTlsFilesOfNode(options_.tls, options_.id);
-  if (!material.ok()) return material.status();
-  if (*material == peer_material_) return false;
-  // Peers verify our certificate for HTTPS with these authorities too. Its expiry is no reason to refuse them.
-  if (material->ca_certificates != peer_material_.ca_certificates) {
-    if (auto status = ReadHttpsFiles(options_, *material).status(); absl::IsInvalidArgument(status)) return status;
-  }
-  if (auto status = peers_->Replace(*material); !status.ok()) return status;
-  peer_material_ = *std::move(material);
+  absl::StatusOr<bool> changed = peers_->Reload([this](const TlsMaterial& material) {
+    if (material.ca_certificates == peers_->material().ca_certificates) return absl::OkStatus();
+    // Peers verify our certificate for HTTPS with these authorities too. Its expiry is no reason to refuse them.
+    const absl::Status status = ReadHttpsFiles(options_, material).status();
+    return absl::IsInvalidArgument(status) ? status : absl::OkStatus();
+  });
+  if (!changed.value_or(false)) return changed;
   UpdateValidity();
   if (http_ == nullptr) return true;
   {
     MutexLock lock(mutex_);
-    peer_http_tls_ = std::make_shared<const TlsMaterial>(peer_material_);
+    peer_http_tls_ = std::make_shared<const TlsMaterial>(PeerMaterial());
   }
-  if (auto status = http_->Replace(http_material_, peer_material_.ca_certificates); !status.ok()) return status;
+  if (auto status = http_->Replace(http_material_, PeerMaterial().ca_certificates); !status.ok()) return status;
   return true;
 }
 
 absl::Status Credentials::ReadHttp() {
   if (!options_.http_tls.configured()) return absl::OkStatus();
-  auto material = ReadHttpsFiles(options_, peer_material_);
+  auto material = ReadHttpsFiles(options_, PeerMaterial());
   if (!material.ok()) return material.status();
   http_material_ = *std::move(material);
-  auto created = TlsContext::Create(options_.http_tls, http_material_, peer_material_.ca_certificates);
+  auto created = TlsContext::Create(options_.http_tls, http_material_, PeerMaterial().ca_certificates);
   if (!created.ok()) return created.status();
   http_ = *std::move(created);
   MutexLock lock(mutex_);
-  peer_http_tls_ = std::make_shared<const TlsMaterial>(peer_material_);
+  peer_http_tls_ = std::make_shared<const TlsMaterial>(PeerMaterial());
   return absl::OkStatus();
 }
 
 absl::StatusOr<bool> Credentials::ReloadHttpCertificates() {
-  auto material = ReadHttpsFiles(options_, peer_material_);
+  auto material = ReadHttpsFiles(options_, PeerMaterial());
   if (!material.ok()) return material.status();
   if (*material == http_material_) return false;
-  if (auto status = http_->Replace(*material, peer_material_.ca_certificates); !status.ok()) return status;
+  if (auto status = http_->Replace(*material, PeerMaterial().ca_certificates); !status.ok()) return status;
   http_material_ = *std::move(material);
   UpdateValidity();
   return true;
@@ -177,8 +171,8 @@ void Credentials::Watch(std::function<void(std::shared_ptr<const TokenTable>)> o
   on_tokens_ = std::move(on_tokens);
   std::vector<FileWatch::Files> files;
   if (options_.tls.configured()) {
-    files.push_back(
-        {"certificates for other nodes (-tls-*)", PathsOf(options_.tls), [this] { return ReloadPeerCertificates(); }});
+    files.push_back(peers_->ToWatch("certificates for other nodes (-tls-*)", log_));
+    files.back().read = [this] { return ReloadPeerCertificates(); };
   }
   if (options_.http_tls.configured()) {
     files.push_back({"certificates for clients (-http-tls-*)", PathsOf(options_.http_tls),
@@ -198,8 +192,6 @@ void Credentials::Watch(std::function<void(std::shared_ptr<const TokenTable>)> o
     MutexLock lock(mutex_);
     file_error_ = std::move(error);
   });
-  // The files may have changed since the constructor read them, and FileWatch notices only later changes.
-  watch_->ReadNow();
   watch_->Start();
 }
 

@@ -11,15 +11,15 @@
 #include "absl/status/status.h"
 #include "base/mutex.h"
 #include "base/net/tls_files.h"
+#include "library/file_watch.h"
 #include "library/logging/log.h"
-#include "server/admin/config/file_watch.h"
+#include "library/peer_certificates.h"
 #include "server/admin/config/options.h"
 #include "server/api/access/tokens.h"
 #include "server/api/health/node_report.h"
 
 namespace raftly {
 
-class PeerCredentials;
 class TlsContext;
 
 class Credentials {
@@ -32,7 +32,7 @@ class Credentials {
   // other method.
   const absl::Status& status() const { return status_; }
   // Returns the TLS credentials for gRPC between nodes, or null if those connections are unencrypted.
-  const std::shared_ptr<PeerCredentials>& peers() const { return peers_; }
+  std::shared_ptr<PeerCredentials> peers() const { return peers_ ? peers_->credentials() : nullptr; }
 
   // TLS for the connections of clients; null: plain HTTP.
   TlsContext* http() const { return http_.get(); }
@@ -57,6 +57,7 @@ class Credentials {
   void Stop();
 
  private:
+  TlsMaterial PeerMaterial() const { return peers_ ? peers_->material() : TlsMaterial{}; }
   void UpdateValidity();
   absl::Status ReadPeers();
   absl::Status ReadTokens();
@@ -68,9 +69,7 @@ class Credentials {
   const Options& options_;
   const Logger& log_;
   absl::Status status_;
-  // TLS certificates and key for connections to peers. Once Watch() has started its thread, only that thread uses them.
-  TlsMaterial peer_material_;
-  std::shared_ptr<PeerCredentials> peers_;
+  std::unique_ptr<PeerCertificates> peers_;  // null without TLS between nodes
   // TLS certificates and key for serving HTTPS. Once Watch() has started its thread, only that thread uses them.
   TlsMaterial http_material_;
   std::unique_ptr<TlsContext> http_;

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "base/net/node_certificate.h"
 #include "base/readable.h"
 #include "server/api/health/assessment.h"
 
@@ -19,7 +20,6 @@ constexpr uint64_t kAmpleDiskBytes = uint64_t{4} << 30;
 // A disk is short of inodes if fewer than a tenth of them and fewer than this many are free.
 constexpr uint64_t kAmpleInodes = 1000;
 constexpr int64_t kSnapshotOverdueMs = int64_t{60} * 60 * 1000;
-constexpr int64_t kCertificateNoticeMs = int64_t{30} * 24 * 60 * 60 * 1000;
 // One burst of failed requests is no problem. Requests must fail in at least this many different seconds.
 constexpr uint64_t kMinFailingSeconds = 4;
 // Failed requests are a problem only if at least one request in this many fails.
@@ -197,12 +197,11 @@ Finding CheckSnapshots(const NodeReport& report, int64_t now_ms) {
       .docs = "docs/operations/disks.md#how-much-space-a-node-needs"};
 }
 
-// Of the certificates that expire soon, reports the first to expire. A short-lived certificate counts only in the last
-// fifth of its lifetime, because tools renew certificates after about two thirds of it.
+// Of the certificates that expire soon, reports the first to expire.
 Finding CheckCertificates(const NodeReport& report) {
   const CertificateReport* first = nullptr;
   for (const CertificateReport& one : report.certificates) {
-    if (one.expires_in_ms >= std::min(kCertificateNoticeMs, one.lifetime_ms / 5)) continue;
+    if (!ExpiresSoon(one.lifetime_ms, one.expires_in_ms)) continue;
     if (first == nullptr || one.expires_in_ms < first->expires_in_ms) first = &one;
   }
   if (first == nullptr) return std::nullopt;

@@ -1,4 +1,4 @@
-#include "server/admin/config/file_watch.h"
+#include "library/file_watch.h"
 
 #include <sys/stat.h>
 
@@ -38,6 +38,7 @@ FileWatch::FileWatch(std::vector<Files> files, const Logger& log, std::function<
 }
 
 void FileWatch::Start() {
+  ReadNow();
   if (!watched_.empty()) loop_.PostAt(loop_.Now() + kCheckInterval, [this] { CheckForChanges(); });
 }
 
@@ -48,6 +49,7 @@ void FileWatch::CheckForChanges() {
     // after the other, and do not match in between. Retry after an error, whose cause may have passed.
     if ((fingerprint != watched.read || !watched.error.empty()) && fingerprint == watched.seen) Read(watched);
     watched.seen = fingerprint;
+    watched.files.after_check();
   }
   loop_.PostAt(loop_.Now() + kCheckInterval, [this] { CheckForChanges(); });
 }

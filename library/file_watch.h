@@ -5,7 +5,7 @@
 //   watch.Start();
 //   watch.ReadNow();   // SIGHUP
 //
-// If a new file is invalid, logs a warning, and the server continues to use the previous contents.
+// If a new file is invalid, logs a warning, and the node continues to use the previous contents.
 #pragma once
 
 #include <functional>
@@ -26,14 +26,17 @@ class FileWatch {
     // Reads the files. Returns whether their contents have changed, or an error if they are invalid. Runs on the thread
     // that watches the files.
     std::function<absl::StatusOr<bool>()> read;
+    std::function<void()> after_check = [] {};  // runs on that thread once per second
   };
 
-  // Create this object right after reading the files for the first time, because it notices only later changes. `log`
-  // must outlive it. After files were read, `on_error` receives why some file is unusable, or an empty string.
-  FileWatch(std::vector<Files> files, const Logger& log, std::function<void(std::string)> on_error);
+  // `log` must outlive this object. After files were read, `on_error` receives why some file is unusable, or an empty
+  // string.
+  FileWatch(
+      std::vector<Files> files, const Logger& log,
+      std::function<void(std::string)> on_error = [](const std::string&) {});
   ~FileWatch() { Stop(); }
 
-  // Starts checking for changes. Call once.
+  // Reads all files, which may have changed since the caller has read them, and starts checking for changes. Call once.
   void Start();
   // Reads all files, even if they have not changed. Callable from any thread.
   void ReadNow();
