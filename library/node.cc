@@ -141,6 +141,7 @@ class RunningNode final : public Node, private NodeObserver {
   using Text = absl::StatusOr<std::string>;
   template <class Result>
   using Handle = OpenRequests::Handle<Result>;
+  using Access = OpenRequests::Access;
   enum class As { kVoter, kLearner };
 
   absl::Status RunRead(Freshness freshness, absl::FunctionRef<void()> read, Duration timeout) override;
@@ -179,7 +180,7 @@ class RunningNode final : public Node, private NodeObserver {
   // The event loop reports a failure of the state machine first. So the request gets that cause, if there is one.
   template <class Result>
   void FinishWithError(const Handle<Result>& request, absl::Status why) {
-    loop().Post([this, request, why = std::move(why)] { requests_.Finish(request, why); });
+    loop().Post([this, request, why = std::move(why)] { requests_.Finish(request, request->Explain(why)); });
   }
   // Runs `attempt` after a pause if a leader may be known by then. Otherwise fails the request.
   template <class Result>
@@ -416,11 +417,12 @@ void RunningNode::BeginProposal(std::string command, const ProposeOptions& optio
     return done(absl::InvalidArgumentError("a request id must come from Node::NewRequestId"));
   const Envelope envelope{command, options.request_id, options_.remembered_requests, options.only_in_term};
   const bool has_envelope = NeedsEnvelope(envelope);
-  TryProposal(requests_.Begin(options.timeout, std::move(done)),
+  TryProposal(requests_.Begin(options.timeout, std::move(done), Access::kWrite),
               has_envelope ? EncodeEnvelope(envelope) : std::move(command), has_envelope);
 }
 
 void RunningNode::TryProposal(const Handle<Text>& request, std::string entry, bool has_envelope) {
+  if (request->is_refused) return;
   auto on_result = [this, request, copy = entry, has_envelope](absl::StatusOr<Applied> applied) mutable {
     if (applied.ok()) {
       std::string& response = applied->result;
@@ -537,12 +539,13 @@ RaftNode::MembersChange RunningNode::Removal(const NodeId& id) {
 }
 
 void RunningNode::BeginChange(RaftNode::MembersChange change, Duration timeout, Callback<absl::Status> done) {
-  TryChange(requests_.Begin(timeout, std::move(done)), std::make_shared<RaftNode::MembersChange>(std::move(change)),
-            {SteadyNow(), raft_->status().commit_index});
+  TryChange(requests_.Begin(timeout, std::move(done), Access::kWrite),
+            std::make_shared<RaftNode::MembersChange>(std::move(change)), {SteadyNow(), raft_->status().commit_index});
 }
 
 void RunningNode::TryChange(const Handle<absl::Status>& request, const std::shared_ptr<RaftNode::MembersChange>& change,
                             ChangeArrival arrival) {
+  if (request->is_refused) return;
   const auto checked = [this, change, arrival](const Members& now) {
     return CheckChange(now, (*change)(now), raft_->status(), arrival, AddressFormOf(options_));
   };
@@ -557,9 +560,11 @@ void RunningNode::TryChange(const Handle<absl::Status>& request, const std::shar
 }
 
 void RunningNode::BeginTransfer(const NodeId& to, Duration timeout, Callback<Text> done) {
-  const Handle<Text> request = requests_.Begin(timeout, std::move(done));
-  raft_->TransferLeadership(to, request->deadline(),
-                            [this, request](Text leader) { requests_.Finish(request, std::move(leader)); });
+  const Handle<Text> request = requests_.Begin(timeout, std::move(done), Access::kWrite);
+  if (request->is_refused) return;
+  raft_->TransferLeadership(to, request->deadline(), [this, request](Text leader) {
+    leader.ok() ? requests_.Finish(request, std::move(leader)) : FinishWithError(request, leader.status());
+  });
 }
 
 // The backups of one node run one after the other, so the lock of the file refuses only those of other nodes.

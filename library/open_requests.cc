@@ -14,17 +14,12 @@ OpenRequests::Key OpenRequests::NewKey(Duration timeout) {
   return {loop_.Now() + std::clamp(timeout, Duration(0), kLongest), ++count_};
 }
 
-void OpenRequests::Add(const Key& key, Fail fail) {
-  absl::Status closed;
-  {
-    MutexLock lock(mutex_);
-    if (closed_.ok()) {
-      open_.Insert(key, std::move(fail));
-      return ArmTimer();
-    }
-    closed = closed_;
-  }
-  fail(closed);
+absl::Status OpenRequests::Add(const Key& key, Fail fail) {
+  MutexLock lock(mutex_);
+  if (!closed_.ok()) return closed_;
+  open_.Insert(key, std::move(fail));
+  ArmTimer();
+  return absl::OkStatus();
 }
 
 bool OpenRequests::Remove(const Key& key) {

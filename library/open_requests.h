@@ -16,13 +16,22 @@ namespace raftly {
 
 class OpenRequests {
  public:
+  enum class Access { kRead, kWrite };
   using Key = std::pair<Time, uint64_t>;
   template <class Result>
   struct Request {
     Time deadline() const { return key.first; }
 
+    // Unavailable promises that a request had no effect. A write that is under way cannot promise that.
+    absl::Status Explain(const absl::Status& why) const {
+      if (access == Access::kRead || !absl::IsUnavailable(why)) return why;
+      return absl::DeadlineExceededError("the outcome is unknown: " + std::string(why.message()));
+    }
+
     Key key;
     absl::AnyInvocable<void(Result)> done;
+    Access access;
+    bool is_refused = false;  // It came after Close, and must not take effect.
   };
   template <class Result>
   using Handle = std::shared_ptr<Request<Result>>;
@@ -32,9 +41,13 @@ class OpenRequests {
 
   // `done` runs on the thread that calls Finish or Close, or on the loop after the timeout.
   template <class Result>
-  Handle<Result> Begin(Duration timeout, absl::AnyInvocable<void(Result)> done) {
-    auto request = std::make_shared<Request<Result>>(Request<Result>{NewKey(timeout), std::move(done)});
-    Add(request->key, [request](const absl::Status& why) { std::exchange(request->done, nullptr)(why); });
+  Handle<Result> Begin(Duration timeout, absl::AnyInvocable<void(Result)> done, Access access = Access::kRead) {
+    auto request = std::make_shared<Request<Result>>(Request<Result>{NewKey(timeout), std::move(done), access});
+    const absl::Status added = Add(request->key, [request](const absl::Status& why) {
+      std::exchange(request->done, nullptr)(request->Explain(why));
+    });
+    request->is_refused = !added.ok();
+    if (request->is_refused) std::exchange(request->done, nullptr)(added);
     return request;
   }
   // Does nothing if the request already has a result.
@@ -50,7 +63,7 @@ class OpenRequests {
   using Fail = absl::AnyInvocable<void(const absl::Status&)>;
 
   Key NewKey(Duration timeout);
-  void Add(const Key& key, Fail fail);
+  absl::Status Add(const Key& key, Fail fail);
   bool Remove(const Key& key);
   void ArmTimer() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void Expire(Time armed_for);

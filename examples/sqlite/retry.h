@@ -20,12 +20,12 @@ inline absl::StatusOr<std::string> Retry(absl::FunctionRef<absl::StatusOr<std::s
     absl::StatusOr<std::string> result = propose();
     switch (result.status().code()) {
       case absl::StatusCode::kDeadlineExceeded:
-      case absl::StatusCode::kUnavailable:
         error = result.status();
         may_take_effect = true;
         break;
       case absl::StatusCode::kFailedPrecondition:
       case absl::StatusCode::kAborted:
+      case absl::StatusCode::kUnavailable:
       case absl::StatusCode::kResourceExhausted:
         // This attempt has no effect. The caller must not conclude that from the error if an earlier one may have.
         if (!may_take_effect) error = result.status();

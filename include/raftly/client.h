@@ -27,9 +27,8 @@
 //   kNotFound           Get: the key does not exist; otherwise: the lease has ended
 //   kFailedPrecondition Add, Transact: a value is not a 64-bit integer, or the result would not be one;
 //                       or there are too many leases, or too many keys with one lease
-//   kInvalidArgument    the request is invalid; the message names the field
+//   kInvalidArgument    the request is invalid, or its Idempotency-Key was used for a different request
 //   kUnauthenticated, kPermissionDenied   the token is missing or unknown, or its role does not permit the request
-//   kAlreadyExists      the Idempotency-Key was used for a different request
 //   kOutOfRange         Watch: the requested changes are no longer stored; the message names the oldest index
 //   kResourceExhausted  the leader's disk is full; the request had no effect
 //   kUnimplemented      a member of the cluster runs a version that does not support the request

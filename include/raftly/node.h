@@ -15,12 +15,12 @@
 // reads, from NodeOptions::log and from NodeOptions::on_metrics stop no node.
 //
 // Errors: a request that fails with one of these codes may still take effect.
-//   DeadlineExceeded     there was no result before the timeout
-//   Unavailable          the node has stopped, or has lost its connection to the leader
+//   DeadlineExceeded     no result came before the timeout, the stop of the node, or the loss of its connection
 //   OutOfRange           the cluster no longer remembers whether it has executed this request id
 // A proposal that fails with this code has certainly taken effect, exactly once.
 //   AlreadyExists        an earlier attempt with this request id was executed, but its result is no longer stored
-// With any other code, this attempt certainly has no effect.
+// With any other code, this attempt certainly has no effect, as in raftly/client.h.
+//   Unavailable          the node has stopped, or a read cannot reach the leader
 //   FailedPrecondition   no leader is known, or the request needs the leader and this node is not the leader
 //   Aborted              the leader has changed
 //   ResourceExhausted    too many requests are open, or the disks are full

@@ -41,8 +41,6 @@ absl::StatusCode CodeOf(int status) {
       return absl::StatusCode::kOutOfRange;
     case 412:
       return absl::StatusCode::kAborted;
-    case 422:
-      return absl::StatusCode::kAlreadyExists;
     case 501:
       return absl::StatusCode::kUnimplemented;
     case 507:

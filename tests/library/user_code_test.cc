@@ -333,7 +333,7 @@ TEST_P(FailingMachine, StopsTheNodeAndLosesNothing) {
   if (runs_at_start) {
     EXPECT_TRUE(Fails(TryStart("a"), Code::kInternal, cause));
   } else if (method == "Apply") {
-    EXPECT_TRUE(Fails(node("a").Propose("x", {.timeout = kTimeout}), Code::kUnavailable));
+    EXPECT_TRUE(Fails(node("a").Propose("x", {.timeout = kTimeout}), Code::kDeadlineExceeded, "unknown"));
     written_ += "x;";
     ExpectStoppedAndLogged("a", cause);
   } else {

@@ -7,6 +7,7 @@
 // Draw one number per statement: compilers evaluate the arguments of a call in different orders.
 #pragma once
 
+#include <concepts>
 #include <cstdint>
 #include <cstring>
 #include <string_view>
@@ -60,6 +61,8 @@ class Random {
   Duration Between(Duration low, Duration high) { return Duration(Between(low.count(), high.count())); }
   // Returns true with probability permille / 1000.
   bool Chance(uint64_t permille) { return Below(1000) < permille; }
+  // Write Chance(200) instead of Chance(0.2), which would never be true.
+  bool Chance(std::floating_point auto) = delete;
 
  private:
   __extension__ using Wide = unsigned __int128;

@@ -170,7 +170,7 @@ TEST(Retry, FinalErrorsAreNotRetried) {
   const std::vector<std::pair<int, absl::StatusCode>> decided = {
       {400, absl::StatusCode::kInvalidArgument},   {401, absl::StatusCode::kUnauthenticated},
       {403, absl::StatusCode::kPermissionDenied},  {409, absl::StatusCode::kFailedPrecondition},
-      {413, absl::StatusCode::kInvalidArgument},   {422, absl::StatusCode::kAlreadyExists},
+      {413, absl::StatusCode::kInvalidArgument},   {422, absl::StatusCode::kInvalidArgument},
       {507, absl::StatusCode::kResourceExhausted},
   };
   for (const auto& [status, code] : decided) {
