@@ -1,7 +1,7 @@
 # Finds the libraries that the build needs, and decides which components to build.
 #
-# The programs need certain components, so a missing library is an error. Without the programs, the build leaves out each
-# component that lacks a library.
+# The programs need certain components. Without them, RAFTLY_COMPONENTS lists those to build. A missing library is an
+# error. But an enclosing project that lists none gets that error only for the components that it links.
 include(${CMAKE_CURRENT_LIST_DIR}/components.cmake)
 
 # Each variable describes one library in the error message for missing libraries.
@@ -22,16 +22,8 @@ set(about_yaml-cpp "yaml-cpp 0.7 (libyaml-cpp-dev)")
 set(about_SQLite3 "SQLite 3.37 (libsqlite3-dev)")
 set(about_Python3 "Python 3.11 (python3)")
 
-if(RAFTLY_BUILD_PROGRAMS)
-  set(RAFTLY_COMPONENTS core simulator)
-  set(needed ${raftly_simulator_NEEDS} OpenSSL nlohmann_json)
-  if(RAFTLY_BUILD_SERVER)
-    list(APPEND RAFTLY_COMPONENTS node client)
-    list(APPEND needed ${raftly_node_NEEDS} ${raftly_client_NEEDS} mimalloc prometheus-cpp)
-  endif()
-  if(RAFTLY_BUILD_TESTS)
-    list(APPEND needed GTest benchmark yaml-cpp SQLite3 Python3)
-  endif()
+macro(raftly_require)
+  set(needed ${ARGN})
   list(REMOVE_DUPLICATES needed)
   raftly_find(missing ${needed})
   if(missing)
@@ -42,25 +34,55 @@ if(RAFTLY_BUILD_PROGRAMS)
     message(FATAL_ERROR "Raftly needs these libraries. Install them with their headers, and build again. These are the "
                         "oldest versions that work, with the names of Debian's packages.\n${lines}")
   endif()
-  if(absl_VERSION VERSION_GREATER_EQUAL 20240116)
-    # Abseil is built with NDEBUG. From this version on, its headers otherwise call functions that the library lacks.
-    add_compile_definitions(NDEBUG)
+endmacro()
+
+if(RAFTLY_BUILD_PROGRAMS)
+  set(RAFTLY_COMPONENTS core simulator)
+  set(needed ${raftly_simulator_NEEDS} OpenSSL nlohmann_json)
+  if(RAFTLY_BUILD_SERVER)
+    list(APPEND RAFTLY_COMPONENTS node client)
+    list(APPEND needed ${raftly_node_NEEDS} ${raftly_client_NEEDS} mimalloc prometheus-cpp)
   endif()
+  if(RAFTLY_BUILD_TESTS)
+    list(APPEND needed GTest benchmark yaml-cpp SQLite3 Python3)
+  endif()
+  raftly_require(${needed})
   if(TARGET yaml-cpp AND NOT TARGET yaml-cpp::yaml-cpp)
     add_library(yaml-cpp::yaml-cpp ALIAS yaml-cpp)  # the name from version 0.8 on
   endif()
+elseif(RAFTLY_COMPONENTS OR PROJECT_IS_TOP_LEVEL)
+  if(NOT RAFTLY_COMPONENTS)
+    set(RAFTLY_COMPONENTS node client simulator)
+  endif()
+  set(needed "")
+  foreach(component IN LISTS RAFTLY_COMPONENTS)
+    if(NOT DEFINED raftly_${component}_NEEDS)
+      message(FATAL_ERROR "RAFTLY_COMPONENTS: '${component}' is none of node, core, client and simulator.")
+    elseif(NOT component STREQUAL "core")
+      list(APPEND needed ${raftly_${component}_NEEDS} nlohmann_json)
+    endif()
+  endforeach()
+  raftly_require(${needed})
+  list(APPEND RAFTLY_COMPONENTS core)
 else()
   set(RAFTLY_COMPONENTS core)
   foreach(component node client simulator)
     # nlohmann_json is header-only, so Raftly's build needs it but projects that link Raftly do not.
     raftly_find(missing ${raftly_${component}_NEEDS} nlohmann_json)
     if(missing)
-      list(JOIN missing ", " missing)
-      message(STATUS "raftly::${component} is not available, because these libraries are missing: ${missing}")
+      # CMake's error for a project that links this component then names the libraries.
+      list(JOIN missing "-and-" missing)
+      add_library(raftly::${component} INTERFACE IMPORTED GLOBAL)
+      target_link_libraries(raftly::${component} INTERFACE missing-library::${missing})
     else()
       list(APPEND RAFTLY_COMPONENTS ${component})
     endif()
   endforeach()
+endif()
+
+if(PROJECT_IS_TOP_LEVEL AND absl_VERSION VERSION_GREATER_EQUAL 20240116)
+  # Abseil is built with NDEBUG. From this version on, its headers otherwise call functions that the library lacks.
+  add_compile_definitions(NDEBUG)
 endif()
 
 # The components node and simulator share the private libraries in raft/, transport/ and library/.

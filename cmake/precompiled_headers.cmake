@@ -1,6 +1,7 @@
 # Precompiles the common headers of other projects, which shortens a build with g++ by about an eighth. This hides missing
 # includes, so `make lint` compiles without it. -DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON switches it off.
-if(NOT PROJECT_IS_TOP_LEVEL OR NOT CMAKE_CXX_COMPILER_ID STREQUAL GNU OR CMAKE_DISABLE_PRECOMPILE_HEADERS)
+if(NOT PROJECT_IS_TOP_LEVEL OR NOT TARGET absl::statusor
+   OR NOT CMAKE_CXX_COMPILER_ID STREQUAL GNU OR CMAKE_DISABLE_PRECOMPILE_HEADERS)
   return()
 endif()
 

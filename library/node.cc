@@ -608,13 +608,12 @@ absl::StatusOr<std::unique_ptr<Node>> Node::Start(NodeOptions options, StateMach
 }
 
 absl::Status Node::CheckUnused(StateMachine& machine) {
-  const auto* const in_memory = dynamic_cast<MemoryStateMachine*>(&machine);
-  if (in_memory == nullptr || !in_memory->has_run_) return absl::OkStatus();
+  if (IsOnDisk(machine) || !static_cast<MemoryStateMachine&>(machine).has_run_) return absl::OkStatus();
   return absl::InvalidArgumentError("this state machine has been used by a node before; create a new one");
 }
 
 void Node::MarkUsed(StateMachine& machine) {
-  if (auto* const in_memory = dynamic_cast<MemoryStateMachine*>(&machine)) in_memory->has_run_ = true;
+  if (!IsOnDisk(machine)) static_cast<MemoryStateMachine&>(machine).has_run_ = true;
 }
 
 }  // namespace raftly

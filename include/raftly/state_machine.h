@@ -35,15 +35,22 @@ class StateMachine {
  public:
   virtual ~StateMachine() = default;
 
+  // Tells the two kinds apart, also in a program without RTTI.
+  friend bool IsOnDisk(const StateMachine& machine) { return machine.is_on_disk_; }
+
  private:
   friend class MemoryStateMachine;
   friend class DiskStateMachine;
-  StateMachine() = default;
+  explicit StateMachine(bool is_on_disk) : is_on_disk_(is_on_disk) {}
+
+  bool is_on_disk_;
 };
 
 // A state in memory. After a restart, the node rebuilds it from the newest snapshot and the log.
 class MemoryStateMachine : public StateMachine {
  public:
+  MemoryStateMachine() : StateMachine(/*is_on_disk=*/false) {}
+
   // Executes a committed command, and returns the result for the client that proposed it. The new state and the result
   // must depend only on the old state and the command.
   virtual std::string Apply(std::string_view command) = 0;
@@ -115,6 +122,8 @@ class DiskStateMachine : public StateMachine {
  public:
   // Appends the next part of a snapshot to `out`, about `bytes` long. Returns false if that was the last part.
   using Exporter = absl::AnyInvocable<absl::StatusOr<bool>(size_t bytes, std::string& out)>;
+
+  DiskStateMachine() : StateMachine(/*is_on_disk=*/true) {}
 
   // Opens the state, or creates an empty one, and returns all stored records. The node calls this method first.
   virtual absl::StatusOr<Records> Open(std::shared_ptr<Storage> storage) = 0;

@@ -370,8 +370,8 @@ class DiskAdapter final : public BaseAdapter<DiskStateMachine> {
 }  // namespace
 
 std::unique_ptr<Adapter> Adapt(const std::shared_ptr<StateMachine>& machine, std::string application) {
-  if (auto on_disk = std::dynamic_pointer_cast<DiskStateMachine>(machine))
-    return std::make_unique<DiskAdapter>(std::move(on_disk), std::move(application));
+  if (IsOnDisk(*machine))
+    return std::make_unique<DiskAdapter>(std::static_pointer_cast<DiskStateMachine>(machine), std::move(application));
   return std::make_unique<MemoryAdapter>(std::static_pointer_cast<MemoryStateMachine>(machine), std::move(application));
 }
 

@@ -228,7 +228,7 @@ class InstalledLibraryTest(ProjectTest):
         self.assertEqual(counter.wait(TIMEOUT), 0)
 
     def test_counter_survives_a_crash_and_a_restart(self):
-        self.build(ROOT / "examples/counter", self.find_raftly, *only(COUNTER_LIBRARIES))
+        self.build(ROOT / "examples/counter", self.find_raftly, "-DCMAKE_CXX_FLAGS=-fno-rtti", *only(COUNTER_LIBRARIES))
         addresses = [f"127.0.0.1:{port}" for port in free_ports(3)]
         counters = [self.start_counter(address, addresses) for address in addresses]
         counts = [self.increment(counter) for counter in counters]
@@ -261,6 +261,16 @@ class SubdirectoryTest(ProjectTest):
         parts = ("address", "client", "http_client", "json", "os", "tls", "url")
         self.assertEqual(compiled, {f"raftly_{part}.dir" for part in parts})
         self.assert_client_example_works(self.home / "build/program")
+
+    def test_linked_component_names_a_missing_library_and_accepts_that_of_the_project(self):
+        source = shutil.copytree(ROOT / "tests/packaging/subdirectory", self.home / "source")
+        shutil.copy(ROOT / "examples/counter/main.cc", source)
+        (source / "raftly").symlink_to(ROOT)
+        configure = self.configure(source, "-DCOMPONENT=node", *only(COUNTER_LIBRARIES))
+        self.assertIn("missing-library::nlohmann_json", failure(*configure))
+        own = source / "own.cmake"
+        own.write_text("add_library(nlohmann_json::nlohmann_json INTERFACE IMPORTED)\n")
+        run(*configure, f"-DCMAKE_PROJECT_raftly_INCLUDE={own}")
 
     def test_simulator_needs_neither_the_programs_nor_their_libraries(self):
         # Compiling the simulator again would take minutes, so this test only asks Ninja what it would compile.
@@ -309,6 +319,13 @@ class CheckoutTest(ProjectTest):
     def test_all_missing_libraries_are_listed_at_once(self):
         error = failure(*self.configure(ROOT, *only(ALL_LIBRARIES - {"gRPC", "mimalloc"})))
         self.assertRegex(error, r"Raftly needs these libraries.* gRPC .* mimalloc ")
+
+    def test_library_alone_needs_the_libraries_of_the_requested_components(self):
+        configure = self.configure(ROOT, "-DRAFTLY_BUILD_PROGRAMS=OFF", *only(SIMULATOR_LIBRARIES | {"nlohmann_json"}))
+        self.assertRegex(failure(*configure), r"Raftly needs these libraries.* gRPC ")
+        self.assertIn("'nod' is none of", failure(*configure, "-DRAFTLY_COMPONENTS=nod"))
+        for component in ("core", "simulator"):
+            run(*configure, f"-DRAFTLY_COMPONENTS={component}")
 
     def test_lab_needs_no_libraries_of_the_server(self):
         needed = SIMULATOR_LIBRARIES | {"OpenSSL", "nlohmann_json"}
