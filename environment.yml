@@ -17,6 +17,7 @@ dependencies:
   - ninja
   - pkg-config
   # Libraries
+  - asio
   - benchmark
   - cpp-httplib
   - gmock

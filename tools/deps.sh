@@ -56,6 +56,7 @@ for group in "$@"; do
       need libssl-dev openssl-devel openssl openssl
       need libabsl-dev abseil-cpp-devel abseil-cpp abseil
       need nlohmann-json3-dev json-devel nlohmann-json nlohmann-json
+      need libasio-dev asio-devel asio asio
       ;;
     server)
       tools+=(protoc curl openssl)

@@ -10,7 +10,7 @@ cd "$(dirname "$0")/../.."
 jobs=$1 root=$PWD/build/arm64-root
 shift
 libraries=(zlib1g-dev libisal-dev libmimalloc-dev libabsl-dev libgrpc++-dev libprotobuf-dev libssl-dev
-           nlohmann-json3-dev libcpp-httplib-dev prometheus-cpp-dev libstdc++6)
+           libasio-dev nlohmann-json3-dev libcpp-httplib-dev prometheus-cpp-dev libstdc++6)
 
 # Runs a command, and shows its output only if it fails.
 quietly() { "$@" >build/arm64.log 2>&1 || { cat build/arm64.log >&2; return 1; }; }

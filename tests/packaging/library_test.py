@@ -17,7 +17,7 @@ BUILD = program("raftly-server").parents[1]
 CLIENT_LIBRARIES = {"absl", "OpenSSL", "PkgConfig"}
 SIMULATOR_LIBRARIES = {"absl", "PkgConfig", "ZLIB"}
 COUNTER_LIBRARIES = CLIENT_LIBRARIES | {"gRPC", "Protobuf", "ZLIB"}
-ALL_LIBRARIES = COUNTER_LIBRARIES | {"mimalloc", "nlohmann_json", "prometheus-cpp"}
+ALL_LIBRARIES = COUNTER_LIBRARIES | {"asio", "mimalloc", "nlohmann_json", "prometheus-cpp"}
 
 # Raftly's messages once had this namespace, so this destructor was replaced by that of the message.
 OWN_NAMESPACE_RAFT = """
@@ -328,7 +328,7 @@ class CheckoutTest(ProjectTest):
             run(*configure, f"-DRAFTLY_COMPONENTS={component}")
 
     def test_lab_needs_no_libraries_of_the_server(self):
-        needed = SIMULATOR_LIBRARIES | {"OpenSSL", "nlohmann_json"}
+        needed = SIMULATOR_LIBRARIES | {"OpenSSL", "asio", "nlohmann_json"}
         run(*self.configure(ROOT, "-DRAFTLY_BUILD_SERVER=OFF", *only(needed)))
         commands = run("ninja", "-C", self.home / "build", "-t", "commands", "raftly-lab", "raftly-sim", "raftly-scenarios")
         self.assertNotRegex(commands, r"grpc|httplib|protobuf|prometheus")

@@ -151,7 +151,7 @@ class HttpWriting : public ::testing::Test {
   void Start(HttpServerConfig config = {}) {
     config.listen = {"127.0.0.1", 0};
     config.headers = {{"Raftly-Node", "node1"}};
-    config.pollers = 1;
+    config.event_loops = 1;
     http_ = std::make_unique<HttpServer>(config, request_filter_);
     ASSERT_TRUE(http_->Bind().ok());
     ASSERT_TRUE(http_->Start().ok());

@@ -14,6 +14,7 @@
 #include "server/http/router.h"
 #include "tests/server/http/raw_client.h"
 #include "tests/server/http/tls_client.h"
+#include "tests/support/process.h"
 
 namespace raftly {
 namespace {
@@ -138,7 +139,7 @@ TEST_F(Https, UnfinishedHandshakesDisplaceOnlyEachOther) {
 }
 
 TEST_F(Https, AddressWithMostUnfinishedHandshakesYields) {
-  Start({.max_handshakes = 4, .pollers = 1, .request_timeout = 1h});
+  Start({.max_handshakes = 4, .event_loops = 1, .request_timeout = 1h});
   const RawClient oldest(port(), 0, "127.0.0.2");
   std::vector<std::unique_ptr<RawClient>> flood(20);
   for (auto& client : flood) client = std::make_unique<RawClient>(port());
@@ -164,6 +165,27 @@ TEST_F(Https, NewCertificateAppliesOnlyToNewConnections) {
   // An invalid certificate is rejected, and the current one stays in use.
   EXPECT_FALSE(tls_->Replace({"nonsense", "nonsense", ""}, "").ok());
   EXPECT_TRUE(TlsClient(port(), {.ca_certificates = nodes_.certificate()}).agreed());
+}
+
+std::string ClientHello() {
+  const SslContext context(SSL_CTX_new(TLS_client_method()), SSL_CTX_free);
+  const std::unique_ptr<SSL, decltype(&SSL_free)> ssl(SSL_new(context.get()), SSL_free);
+  SSL_set_bio(ssl.get(), BIO_new(BIO_s_mem()), BIO_new(BIO_s_mem()));
+  SSL_connect(ssl.get());
+  char* data = nullptr;
+  const long size = BIO_get_mem_data(SSL_get_wbio(ssl.get()), &data);
+  return {data, static_cast<size_t>(size)};
+}
+
+// The server's chain is larger than the socket's buffers, and the client never reads it.
+TEST_F(Https, TimeoutEndsAReadThatWaitsToWrite) {
+  Start({.request_timeout = 500ms});
+  TlsMaterial material = Material(clients_.Sign({.names = kServerNames}));
+  while (material.certificate.size() < 500'000) material.certificate += clients_.certificate();
+  ASSERT_EQ(tls_->Replace(material, nodes_.certificate()), absl::OkStatus());
+  const RawClient client(port(), /*receive_buffer=*/4096);
+  client.Send(ClientHello());
+  EXPECT_TRUE(test::Eventually([&] { return !client.TrySend("x"); }));
 }
 
 }  // namespace

@@ -53,7 +53,7 @@ class HttpLimits : public ::testing::Test {
   }
   void Start(HttpServerConfig config) {
     config.listen = {"127.0.0.1", 0};
-    config.pollers = 1;
+    config.event_loops = 1;
     config.idle_timeout = config.write_timeout = 1h;
     http_ = std::make_unique<HttpServer>(config, router_);
     ASSERT_TRUE(http_->Bind().ok());

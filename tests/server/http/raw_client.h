@@ -45,8 +45,8 @@ class RawClient {
   void Send(std::string_view bytes) const {
     EXPECT_EQ(send(fd_, bytes.data(), bytes.size(), MSG_NOSIGNAL), static_cast<ssize_t>(bytes.size()));
   }
-  // Ignores errors, since the server may have closed the connection.
-  void TrySend(std::string_view bytes) const { send(fd_, bytes.data(), bytes.size(), MSG_NOSIGNAL); }
+  // Returns false if the server has closed the connection.
+  bool TrySend(std::string_view bytes) const { return send(fd_, bytes.data(), bytes.size(), MSG_NOSIGNAL) >= 0; }
   void ShutdownWrite() const { shutdown(fd_, SHUT_WR); }
 
   // Whether data or the end of the connection arrives within `limit`.
