@@ -14,6 +14,16 @@ constexpr size_t kMaxChunkLineLength = 4096;
 // Maximum number of headers per request. A byte limit alone is not enough, because each header has a memory overhead.
 constexpr size_t kMaxFields = 1000;
 
+// A proxy may read an open quoted string past the end of the line, and would then see other chunks than we do.
+bool QuotesAreClosed(std::string_view extensions) {
+  bool is_quoted = false;
+  for (size_t i = 0; i < extensions.size(); ++i) {
+    if (extensions[i] == '"') is_quoted = !is_quoted;
+    if (extensions[i] == '\\' && is_quoted) ++i;
+  }
+  return !is_quoted;
+}
+
 }  // namespace
 
 RequestReader::State RequestReader::Read(std::string_view& data) {
@@ -133,8 +143,9 @@ void RequestReader::OnChunkSize(std::string_view line) {
   const auto [stop, error] = std::from_chars(line.data(), end, size, 16);
   const std::string_view rest(stop, static_cast<size_t>(end - stop));
   const size_t extension = rest.find_first_not_of(" \t");
-  const bool well_formed =
-      extension == std::string_view::npos ? rest.empty() : rest[extension] == ';' && IsFieldText(rest);
+  const bool well_formed = extension == std::string_view::npos
+                               ? rest.empty()
+                               : rest[extension] == ';' && IsFieldText(rest) && QuotesAreClosed(rest);
   if (error == std::errc::result_out_of_range) return Fail({413, "the body is too large"});
   if (error != std::errc() || !well_formed) return Fail({400, "malformed chunk"});
   if (size > limits_.body_bytes - head_.request.body.size()) return Fail({413, "the body is too large"});
