@@ -26,8 +26,8 @@ END
 }
 
 case ${1:-} in
-  load) script=load.sh programs=(raftly-load raftly-etcd-load raftly-trivial-http) ;;
-  etcd) script=etcd.sh programs=(raftly-load raftly-etcd-load raftly-trivial-http) ;;
+  load) script=load.sh programs=(raftly-load raftly-etcd-load) ;;
+  etcd) script=etcd.sh programs=(raftly-load raftly-etcd-load) ;;
   library) script=library.sh programs=(raftly-library-bench) ;;
   failover) script=failover.sh programs=() ;;
   rolling) script=rolling.sh programs=(raftly-load) ;;

@@ -4,5 +4,3 @@ target_link_libraries(raftly_load_lib PUBLIC raftly_http raftly_tls absl::status
 add_executable(raftly-load main.cc)
 target_link_libraries(raftly-load PRIVATE raftly_load_lib raftly_http_client raftly_json absl::strings absl::str_format)
 
-add_executable(raftly-trivial-http trivial_server.cc)
-target_link_libraries(raftly-trivial-http PRIVATE raftly_options httplib::httplib Threads::Threads)

@@ -10,7 +10,7 @@
 #
 # The clusters store their data below the working directory, so they use the project's disk. Requests go to the leader.
 # While one cluster is measured, the other is paused. Both use their usual timings. Without etcd (Debian package
-# etcd-server), only Raftly is measured. Finally, a trivial HTTP server shows the cost of HTTP alone.
+# etcd-server), only Raftly is measured.
 set -euo pipefail
 export LC_ALL=C  # numbers have a decimal point
 cd "$(dirname "$0")/../.."
@@ -28,7 +28,6 @@ stop_all() {
 }
 trap stop_all EXIT
 [[ -z $json ]] || : >"$json"
-at_64=
 
 base=${LOAD_PORT:-23400}
 [[ $nodes =~ ^[1-9]$ ]] || { echo "LOAD_NODES: expected 1 to 9, not \"$nodes\"" >&2; exit 1; }
@@ -167,19 +166,5 @@ for gets in 0 100; do
         failures "$server" "$result"
       done <"$home/$server.json"
     done
-    [[ $kind/$n != puts/64 ]] || at_64=$(median "$home/raftly.json" puts per_second)
   done
 done
-
-signal STOP node
-"$bin/raftly-trivial-http" $((base + 50)) & pids[trivial]=$!
-for ((tries = 0; tries < 50; ++tries)); do
-  if trivial=$("$bin/raftly-load" --endpoints "127.0.0.1:$((base + 50))" --connections 64 --duration "$seconds" \
-    --value-bytes "$value" --json - 2>/dev/null); then break; fi
-  sleep 0.1
-done
-keep trivial "$trivial"
-ceiling=$(field "$trivial" puts per_second)
-echo "a trivial HTTP server, put, 64 connections: $ceiling/s" \
-  "${at_64:+(raftly: $(awk "BEGIN { printf \"%.2f\", ${at_64:-0} / $ceiling }") of it)}"
-failures trivial "$trivial"
