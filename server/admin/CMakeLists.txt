@@ -16,7 +16,7 @@ target_link_libraries(raftly_server_lib PUBLIC raftly_api raftly_data_dir raftly
 target_compile_definitions(raftly_server_lib PRIVATE RAFTLY_VERSION="${PROJECT_VERSION}")
 
 add_executable(raftly-server main.cc)
-if(NOT RAFTLY_SANITIZE)
+if(TARGET mimalloc AND NOT RAFTLY_SANITIZE)
   # Link mimalloc first, so that all libraries use it as their malloc. Sanitizers bring their own allocator.
   target_link_libraries(raftly-server PRIVATE mimalloc)
 endif()

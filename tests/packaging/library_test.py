@@ -309,7 +309,8 @@ class FetchContentTest(ProjectTest):
 
 class CheckoutTest(ProjectTest):
     def test_programs_need_no_test_libraries_and_warnings_are_no_errors(self):
-        hidden = [f"-DCMAKE_DISABLE_FIND_PACKAGE_{name}=ON" for name in ("GTest", "benchmark", "yaml-cpp", "Python3")]
+        hidden = [f"-DCMAKE_DISABLE_FIND_PACKAGE_{name}=ON"
+                  for name in ("mimalloc", "GTest", "benchmark", "yaml-cpp", "Python3")]
         environment = {name: value for name, value in os.environ.items() if name != "RAFTLY_WERROR"}
         run("cmake", "--preset", "release", "-B", self.home / "build", *hidden, cwd=ROOT, env=environment)
         commands = (self.home / "build/compile_commands.json").read_text()
@@ -317,8 +318,8 @@ class CheckoutTest(ProjectTest):
         self.assertNotIn("-Werror", commands)
 
     def test_all_missing_libraries_are_listed_at_once(self):
-        error = failure(*self.configure(ROOT, *only(ALL_LIBRARIES - {"gRPC", "mimalloc"})))
-        self.assertRegex(error, r"Raftly needs these libraries.* gRPC .* mimalloc ")
+        error = failure(*self.configure(ROOT, *only(ALL_LIBRARIES - {"gRPC", "prometheus-cpp"})))
+        self.assertRegex(error, r"Raftly needs these libraries.* gRPC .* prometheus-cpp ")
 
     def test_library_alone_needs_the_libraries_of_the_requested_components(self):
         configure = self.configure(ROOT, "-DRAFTLY_BUILD_PROGRAMS=OFF", *only(SIMULATOR_LIBRARIES | {"nlohmann_json"}))
