@@ -6,9 +6,9 @@ endif()
 add_subdirectory(os)
 add_subdirectory(net)
 
-add_library(raftly_json STATIC json.cc utf8.cc)
-target_link_libraries(raftly_json PUBLIC raftly_options absl::status PRIVATE absl::strings
-                                  $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
+add_library(raftly_json STATIC json.cc json_writer.cc utf8.cc)
+target_link_libraries(raftly_json PUBLIC raftly_options absl::status $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>
+                                  PRIVATE absl::strings)
 
 if(RAFTLY_BUILD_RAFT)
   add_library(raftly_base STATIC checksum.cc descriptor_reserve.cc flags.cc parallel.cc readable.cc)

@@ -2,7 +2,7 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
-#include "base/json_fields.h"
+#include "base/json_writer.h"
 #include "bench/load/watchers.h"
 
 namespace raftly::load {
@@ -51,11 +51,10 @@ Requests::Next Requests::Make(const std::string& host, size_t connection, const 
   std::string key = Key((own ? connection : options_.in_order ? next_++ : random_()) % options_.keys);
   const bool get = static_cast<int>(random_() % 100) < options_.gets;
   if (options_.api == Options::Api::kEtcd) {
-    JsonFields json;
-    json.Text("key", Base64(key));
+    const std::string json = R"({"key":)" + JsonString(Base64(key));
     if (get)
-      return {get, Request("POST", "/v3/kv/range", host, json.BoolIfTrue("serializable", options_.stale).Close())};
-    return {get, Request("POST", "/v3/kv/put", host, json.Text("value", Base64(value_)).Close())};
+      return {get, Request("POST", "/v3/kv/range", host, json + (options_.stale ? R"(,"serializable":true})" : "}"))};
+    return {get, Request("POST", "/v3/kv/put", host, json + R"(,"value":)" + JsonString(Base64(value_)) + "}")};
   }
   std::string value = value_;
   if (options_.watchers > 0) {
@@ -72,7 +71,7 @@ Requests::Next Requests::Make(const std::string& host, size_t connection, const 
     return {get, Request("GET", target + stale, host, "", Headers(""))};
   }
   return {get,
-          Request("PUT", absl::StrCat("/keys/", key), host, JsonFields().Text("value", value).Close(), Headers(etag))};
+          Request("PUT", absl::StrCat("/keys/", key), host, ObjectWith("value", JsonString(value)), Headers(etag))};
 }
 
 }  // namespace raftly::load

@@ -4,7 +4,7 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
-#include "base/json_fields.h"
+#include "base/json_writer.h"
 
 namespace raftly {
 namespace {
@@ -109,10 +109,6 @@ DecisiveMoment FindDecisiveMoment(const Comparison& comparison) {
   return around(index, step, step.time, step.until);
 }
 
-std::string DumpValid(const nlohmann::ordered_json& json) {
-  return json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
-}
-
 std::string RunAsJsonText(const ToldRun& run) {
   nlohmann::ordered_json json = {{"outcome", {{"text", run.story.outcome}, {"bad", run.story.bad}}},
                                  {"verdicts", nlohmann::ordered_json::array()},
@@ -122,7 +118,7 @@ std::string RunAsJsonText(const ToldRun& run) {
     if (!verdict.holds()) json["verdicts"].back()["steps"] = steps;
   }
   for (const StoryStep& step : run.story.steps) json["steps"].push_back(ToJson(step));
-  return JsonFields().Json("trace", run.result.trace).FieldsOf(DumpValid(json)).Close();
+  return JoinObjects(ObjectWith("trace", run.result.trace), Dump(json));
 }
 
 }  // namespace
@@ -182,7 +178,7 @@ std::string ToJsonText(const Comparison& comparison) {
                         {"from", InMilliseconds(moment->from)},
                         {"to", InMilliseconds(moment->to)}};
   }
-  std::string text = DumpValid(json);
+  std::string text = Dump(json);
   text.pop_back();
   absl::StrAppend(&text, ",\n\"on\":", RunAsJsonText(comparison.on));
   if (comparison.off) absl::StrAppend(&text, ",\n\"off\":", RunAsJsonText(*comparison.off));

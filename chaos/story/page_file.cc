@@ -4,7 +4,7 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_replace.h"
-#include "base/json_fields.h"
+#include "base/json_writer.h"
 #include "raftly/advanced/check.h"
 
 namespace raftly {
@@ -27,14 +27,11 @@ std::string WithinScript(const std::string& code) {
 // web/src/api/engine/savedPage.ts fills in the same template when a user saves a page in the browser.
 std::string RenderPageFile(const Comparison& comparison, const PageExtras& extras) {
   const std::string title = comparison.document.title.empty() ? "Raftly lab" : comparison.document.title;
-  JsonFields data;
-  data.Json("story", ToJsonText(comparison));
-  if (!extras.report.is_null()) {
-    data.Json("report", extras.report.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));
-  }
+  const std::string report = extras.report.is_null() ? "" : Dump({{"report", extras.report}});
+  const std::string data = JoinObjects(ObjectWith("story", ToJsonText(comparison)), report);
   return absl::StrReplaceAll(PagePartWith(".html"),
                              {{"{{title}}", absl::StrReplaceAll(title, {{"&", "&amp;"}, {"<", "&lt;"}})},
-                              {"{{data}}", absl::StrReplaceAll(data.Close(), {{"<", "\\u003c"}})},
+                              {"{{data}}", absl::StrReplaceAll(data, {{"<", "\\u003c"}})},
                               {"{{style}}", PagePartWith(".css")},
                               {"{{script}}", WithinScript(PagePartWith(".js"))},
                               {"{{worker}}", WithinScript(extras.worker)},

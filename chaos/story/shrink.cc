@@ -8,6 +8,7 @@
 #include "absl/functional/function_ref.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "base/json_writer.h"
 #include "chaos/checkers/guarantee.h"
 #include "chaos/story/plain_findings.h"
 #include "chaos/trace/simplifications.h"
@@ -211,7 +212,7 @@ class Shrinker {
   void RemoveActions() {
     OfferInGroups(now().actions, [&](std::span<const Action> group, const std::vector<Action>& rest) {
       if (!TakeChanged([&](Experiment& smaller) { smaller.actions = rest; })) return false;
-      for (const Action& action : group) Note("action ", ToJson(action).dump());
+      for (const Action& action : group) Note("action ", Dump(ToJson(action)));
       return true;
     });
   }
@@ -228,7 +229,7 @@ class Shrinker {
     const auto take = [&](int Experiment::*nodes, int count) {
       Experiment smaller = now();
       smaller.*nodes = count;
-      return ParseExperiment(ToJson(smaller).dump()).ok() && Take(std::move(smaller), kManyTimings / 2);
+      return ParseExperiment(Dump(ToJson(smaller))).ok() && Take(std::move(smaller), kManyTimings / 2);
     };
     const int before = now().nodes;
     while (now().spares > 0 && take(&Experiment::spares, now().spares - 1)) Note("a spare");

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "base/json_writer.h"
 #include "chaos/sim/sim_cluster.h"
 #include "chaos/trace/simplifications.h"
 #include "raftly/advanced/protections.h"
@@ -120,11 +121,9 @@ std::string TraceDocument(const Experiment& experiment, const Trace& trace, cons
                           {"snapshots_sent", s.snapshots_sent},
                           {"aborted", s.aborted},
                           {"full", trace.full()}};
-  return absl::StrCat("{\"format\":1,\n\"experiment\":", ToJson(experiment).dump(),
-                      ",\n\"nodes\":", Fields(IdsOf(experiment)).dump(), ",\n\"cast\":", cast.dump(),
-                      ",\n\"events\":[\n", trace.events(),
-                      "\n],\n\"verdicts\":", verdicts.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace),
-                      ",\n\"summary\":", summary.dump(), "}\n");
+  return absl::StrCat("{\"format\":1,\n\"experiment\":", Dump(ToJson(experiment)),
+                      ",\n\"nodes\":", Dump(Fields(IdsOf(experiment))), ",\n\"cast\":", Dump(cast), ",\n\"events\":[\n",
+                      trace.events(), "\n],\n\"verdicts\":", Dump(verdicts), ",\n\"summary\":", Dump(summary), "}\n");
 }
 
 }  // namespace raftly

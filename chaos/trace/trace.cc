@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "base/json_writer.h"
 #include "chaos/checkers/operation_text.h"
 #include "chaos/sim/sim_node.h"
 #include "chaos/trace/trace_fields.h"
@@ -67,7 +68,7 @@ size_t Trace::Add(EventType type, const Fields& fields) {
                                      now.count() % 1'000'000, step_, std::string(schema.name));
   if (!fields.json().empty()) {
     // Replace bytes that are not UTF-8: commands may contain binary data.
-    line.append(1, ',').append(fields.json().dump(-1, ' ', false, nlohmann::json::error_handler_t::replace).substr(1));
+    line.append(1, ',').append(Dump(fields.json()).substr(1));
   } else {
     line.append(1, '}');
   }

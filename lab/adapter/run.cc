@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "base/json_fields.h"
+#include "base/json_writer.h"
 #include "base/parse_number.h"
 #include "chaos/trace/wording.h"
 #include "lab/adapter/recorder.h"
@@ -28,8 +28,6 @@ std::vector<std::string> NodesNamedBy(const Action& action) {
   return action.node.empty() ? action.nodes : std::vector{action.node};
 }
 
-JsonFields RequestTo(const char* what) { return JsonFields().Text("do", what); }
-
 class ScriptRun {
  public:
   ScriptRun(AdapterClient& adapter, const Script& script)
@@ -49,10 +47,7 @@ class ScriptRun {
 
   std::optional<LabResult> Run(RunUntil until) {
     adapter_.PrepareRun();
-    Ask(RequestTo("begin")
-            .Number("seed", experiment_.seed)
-            .Texts("nodes", ids_)
-            .Number("snapshot_every", script_.snapshot_every));
+    Ask({{"do", "begin"}, {"seed", experiment_.seed}, {"nodes", ids_}, {"snapshot_every", script_.snapshot_every}});
     StartNodes();
     if (script_.late_percent > 0) {
       recorder_.Add(EventType::kFault,
@@ -69,7 +64,7 @@ class ScriptRun {
     if (until == RunUntil::kEndOfScript) At(experiment_.duration, [this] { over_ = true; });
     while (!IsOver()) {
       if (const Duration next = agenda_.begin()->first; next > recorder_.now()) {
-        Ask(RequestTo("wait").Number("until_us", next / 1us), next);
+        Ask({{"do", "wait"}, {"until_us", next / 1us}}, next);
       } else {
         recorder_.BeginStep();
         agenda_.extract(agenda_.begin()).mapped()();
@@ -108,10 +103,10 @@ class ScriptRun {
     agenda_.emplace(std::chrono::ceil<std::chrono::microseconds>(time), std::move(task));
   }
 
-  void Ask(JsonFields& request, Duration until = {}) {
+  void Ask(const Json& request, Duration until = {}) {
     if (IsOver()) return;
     const Duration now = recorder_.now();
-    const std::optional<Reports> reports = adapter_.Ask(request.Close(), {ids_, running_, now, std::max(now, until)});
+    const std::optional<Reports> reports = adapter_.Ask(Dump(request), {ids_, running_, now, std::max(now, until)});
     if (!reports) return;
     if (reports->now > now) recorder_.BeginStep();
     recorder_.AdvanceTo(reports->now);
@@ -156,11 +151,12 @@ class ScriptRun {
       if (is_last_copy) in_flight_.erase(id);
       if (was_open && IsOpen(link) && connection == link.connection) {
         recorder_.OnDeliver(copy);
-        JsonFields request = RequestTo("deliver").Number("id", id).Text("node", ids_[link.to]);
-        return Ask(is_last_copy ? request : request.Bool("keep", true));
+        Json request = {{"do", "deliver"}, {"id", id}, {"node", ids_[link.to]}};
+        if (!is_last_copy) request["keep"] = true;
+        return Ask(request);
       }
       recorder_.OnLost(copy.number, running_[link.to] ? SimObserver::Lost::kCut : SimObserver::Lost::kDown);
-      if (is_last_copy) Ask(RequestTo("lose").Number("id", id));
+      if (is_last_copy) Ask({{"do", "lose"}, {"id", id}});
     });
   }
 
@@ -179,7 +175,7 @@ class ScriptRun {
       if (running_[link.from] && link.from != link.to) changed.push_back(&link);
     }
     for (const Link* link : changed) {
-      Ask(RequestTo("link").Text("node", ids_[link->from]).Text("peer", ids_[link->to]).Bool("up", link->connected));
+      Ask({{"do", "link"}, {"node", ids_[link->from]}, {"peer", ids_[link->to]}, {"up", link->connected}});
     }
   }
 
@@ -224,13 +220,13 @@ class ScriptRun {
   void Propose(size_t node, CommandId command) {
     highest_command_ = std::max(highest_command_, command);
     recorder_.OnPropose(node, command);
-    Ask(RequestTo("propose").Text("node", ids_[node]).Number("command", command));
+    Ask({{"do", "propose"}, {"node", ids_[node]}, {"command", command}});
   }
 
   void Crash(size_t node) {
     running_[node] = false;
     recorder_.OnCrash(node);
-    Ask(RequestTo("crash").Text("node", ids_[node]));
+    Ask({{"do", "crash"}, {"node", ids_[node]}});
     UpdateConnections();
   }
 
@@ -239,7 +235,7 @@ class ScriptRun {
       if (running_[node]) continue;
       running_[node] = true;
       recorder_.OnStart(node);
-      Ask(RequestTo("start").Text("node", ids_[node]));
+      Ask({{"do", "start"}, {"node", ids_[node]}});
     }
     UpdateConnections();
   }

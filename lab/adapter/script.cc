@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/json.h"
+#include "base/json_writer.h"
 #include "base/parse_number.h"
 #include "chaos/trace/result.h"
 #include "raftly/sim/random.h"
@@ -165,7 +166,7 @@ void CheckExperiment(const JsonObject& object, const Experiment& experiment, con
   for (const Action& action : experiment.actions) {
     const std::string obstacle = ObstacleTo(action, greeting, commands);
     if (obstacle.empty()) continue;
-    return object.Fail("experiment", absl::StrCat("has the action ", ToJson(action).dump(), ", but ", obstacle));
+    return object.Fail("experiment", absl::StrCat("has the action ", Dump(ToJson(action)), ", but ", obstacle));
   }
 }
 

@@ -11,6 +11,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "base/flags.h"
+#include "base/json_writer.h"
 #include "base/terminal.h"
 #include "chaos/checkers/operation_text.h"
 #include "chaos/kv/kv_simulation.h"
@@ -56,7 +57,7 @@ nlohmann::ordered_json SizeAsJson(const RunSize& size) {
 void PrintShrinkProgress(int percent, const Shrunk& so_far) {
   const nlohmann::ordered_json details = {
       {"runs", so_far.runs}, {"before", SizeAsJson(so_far.before)}, {"after", SizeAsJson(so_far.after)}};
-  std::fprintf(stderr, "progress: %d%% %s\n", percent, details.dump().c_str());
+  std::fprintf(stderr, "progress: %d%% %s\n", percent, Dump(details).c_str());
 }
 
 int PrintShrunk(const Experiment& experiment, bool with_progress) {
@@ -66,12 +67,12 @@ int PrintShrunk(const Experiment& experiment, bool with_progress) {
     return kExitOk;
   }
   PrintRemoved(*shrunk, experiment);
-  PrintOutput(ToJson(shrunk->experiment).dump(1) + "\n");
+  PrintOutput(Dump(ToJson(shrunk->experiment), 1) + "\n");
   return kExitViolation;
 }
 
 int PrintJson(const nlohmann::ordered_json& json) {
-  PrintOutput(json.dump() + "\n");
+  PrintOutput(Dump(json) + "\n");
   return kExitOk;
 }
 
@@ -127,7 +128,7 @@ int PrintGradeAsJson(const std::string& path, const std::string& exercise_name, 
   if (exercise == nullptr) return kExitBadDocument;
   const absl::StatusOr<Grade> grade = GradeAttempt(*exercise, attempt);
   if (!grade.ok()) return PrintError(std::string(grade.status().message()));
-  PrintOutput(ToJson(*grade).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n");
+  PrintOutput(Dump(ToJson(*grade)) + "\n");
   return grade->solved ? kExitOk : kExitNotSolved;
 }
 

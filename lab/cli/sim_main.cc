@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "absl/strings/str_split.h"
+#include "base/json_writer.h"
 #include "base/terminal.h"
 #include "chaos/kv/restorable_kv_application.h"
 #include "chaos/runner/seed.h"
@@ -64,7 +65,7 @@ ExitCode RunKeyValueStore(std::vector<std::string> flags) {
     std::cerr << "raftly-sim: --experiment needs a single seed (--seed N)\n";
     return ExitCode::kUsage;
   }
-  std::cout << ToJson(ExperimentOf(SimulationOf(options.first_seed, options))).dump(1) << "\n";
+  std::cout << Dump(ToJson(ExperimentOf(SimulationOf(options.first_seed, options))), 1) << "\n";
   return ExitCode::kPassed;
 }
 

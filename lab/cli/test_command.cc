@@ -14,6 +14,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "base/flags.h"
+#include "base/json_writer.h"
 #include "base/parse_number.h"
 #include "base/terminal.h"
 #include "chaos/story/page_file.h"
@@ -293,7 +294,7 @@ class LibraryTest {
     const std::string name = absl::StrCat("seed-", seed);
     std::string text =
         SaveRun(failure, name, absl::StrCat("Why seed ", seed, " fails"), CommandWith("--seeds", absl::StrCat(seed)));
-    if (const auto path = Save(name + ".json", ToJson(failure.script).dump(1) + "\n")) {
+    if (const auto path = Save(name + ".json", Dump(ToJson(failure.script), 1) + "\n")) {
       absl::StrAppend(&text, "To repeat this run:\n  ", CommandWith("--experiment", *path, " \\\n    "), "\n");
     }
     return text;

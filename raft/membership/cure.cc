@@ -6,7 +6,7 @@
 #include "absl/strings/cord.h"
 #include "absl/strings/str_cat.h"
 #include "base/json.h"
-#include "base/json_fields.h"
+#include "base/json_writer.h"
 #include "raft/storage/member_addresses.h"
 
 namespace raftly {
@@ -42,13 +42,12 @@ std::map<NodeId, Member> DifferingAddresses(const Members& members, const std::m
 }
 
 absl::Status WithCure(absl::Status error, const Cure& cure) {
-  JsonFields json;
-  json.Number("kind", static_cast<int>(cure.kind)).Text("old", cure.old).Bool("stays_learner", cure.stays_learner);
-  json.List("nodes", cure.nodes, [](const auto& one) {
+  Json json = {{"kind", static_cast<int>(cure.kind)}, {"old", cure.old}, {"stays_learner", cure.stays_learner}};
+  json["nodes"] = JsonArray(cure.nodes, [](const auto& one) {
     const auto& [id, member] = one;
-    return JsonFields().Text("id", id).Text("peer", member.peer_address).Text("client", member.client_address).Close();
+    return Json{{"id", id}, {"peer", member.peer_address}, {"client", member.client_address}};
   });
-  error.SetPayload(kCurePayload, absl::Cord(json.Close()));
+  error.SetPayload(kCurePayload, absl::Cord(Dump(json)));
   return error;
 }
 

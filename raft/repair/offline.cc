@@ -10,7 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "base/checksum.h"
 #include "base/json.h"
-#include "base/json_fields.h"
+#include "base/json_writer.h"
 #include "raft/repair/directory_report.h"
 #include "raft/state/state_loader.h"
 #include "raft/storage/data_directory.h"
@@ -65,9 +65,9 @@ absl::StatusOr<std::optional<RestoreRecord>> ReadRestoreRecord(FileSystem& files
 }
 
 std::string EncodeRestoreRecord(const RestoreRecord& record) {
-  JsonFields json;
-  json.Text("backup", record.backup).Number("index", record.index.value).Number("fingerprint", record.fingerprint);
-  return json.BoolIfTrue("adopts", record.adopts).Close() + "\n";
+  Json json = {{"backup", record.backup}, {"index", record.index.value}, {"fingerprint", record.fingerprint}};
+  if (record.adopts) json["adopts"] = true;
+  return Dump(json) + "\n";
 }
 
 absl::Status RemoveNodeFiles(FileSystem& files, const std::string& directory, const std::string& except = {}) {

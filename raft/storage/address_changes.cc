@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "base/json.h"
-#include "base/json_fields.h"
+#include "base/json_writer.h"
 
 namespace raftly {
 namespace {
@@ -47,14 +47,15 @@ absl::Status WriteAddressChanges(FileSystem& files, const std::string& directory
     const absl::Status removed = files.Remove(AddressesPath(directory));
     return removed.ok() ? files.SyncDirectory(directory) : removed;
   }
-  JsonFields all;
+  Json all = Json::object();
   for (const auto& [node, change] : changes) {
-    JsonFields json;
-    json.Text("old_peer", change.old_peer).Text("new_peer", change.new_peer);
-    json.Text("old_client", change.old_client).Text("new_client", change.new_client);
-    all.Json(node, json.Close());
+    Json json = {{"old_peer", change.old_peer},
+                 {"new_peer", change.new_peer},
+                 {"old_client", change.old_client},
+                 {"new_client", change.new_client}};
+    all[node] = json;
   }
-  return files.ReplaceAtomically(AddressesPath(directory), all.Close() + "\n");
+  return files.ReplaceAtomically(AddressesPath(directory), Dump(all) + "\n");
 }
 
 }  // namespace raftly

@@ -6,7 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "base/checksum.h"
 #include "base/json.h"
-#include "base/json_fields.h"
+#include "base/json_writer.h"
 
 namespace raftly {
 namespace {
@@ -62,10 +62,11 @@ bool IsLaterIncarnation(std::string_view incarnation, std::string_view than) {
 std::string IdentityPath(const std::string& directory) { return directory + "/identity"; }
 
 std::string EncodeIdentity(const Identity& identity) {
-  JsonFields json;
-  json.Text("cluster_id", identity.cluster_id).Text("node_id", identity.node_id);
-  json.Text("incarnation", identity.incarnation).TextIfAny("application", identity.application);
-  std::string fields = json.Number("format", kFormat).Close();
+  Json json = {
+      {"cluster_id", identity.cluster_id}, {"node_id", identity.node_id}, {"incarnation", identity.incarnation}};
+  if (!identity.application.empty()) json["application"] = identity.application;
+  json["format"] = kFormat;
+  std::string fields = Dump(json);
   fields.pop_back();
   return WithChecksumField(fields);
 }
@@ -107,7 +108,10 @@ absl::Status WriteIdentity(FileSystem& files, const std::string& directory, cons
 }
 
 std::string EncodeConfiguration(const std::string& cluster_id, uint32_t features, const std::string& members) {
-  return JsonFields().FieldsOf(members).TextIfAny("cluster_id", cluster_id).NumberIfAny("features", features).Close();
+  Json json = Json::object();
+  if (!cluster_id.empty()) json["cluster_id"] = cluster_id;
+  if (features != 0) json["features"] = features;
+  return JoinObjects(members, Dump(json));
 }
 
 std::optional<std::string> DecodeClusterId(const Entry& entry) {

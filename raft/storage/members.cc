@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "base/json.h"
-#include "base/json_fields.h"
+#include "base/json_writer.h"
 
 namespace raftly {
 namespace {
@@ -40,19 +40,22 @@ std::map<NodeId, Member> ReadMembers(const JsonObject& object) {
   return members;
 }
 
-std::string ToJson(const std::map<NodeId, Member>& members) {
-  JsonFields all;
+Json ToJson(const std::map<NodeId, Member>& members) {
+  Json all = Json::object();
   for (const auto& [node, member] : members) {
-    JsonFields json;
-    json.Text("peer_address", member.peer_address).Text("client_address", member.client_address);
-    json.TextIfAny("incarnation", member.incarnation).BoolIfTrue("promote", member.promote);
-    json.TextIfAny("replaces", member.replaces);
-    json.NumberIfAny("start", member.start).NumberIfAny("restarted_at", member.restarted_at.value);
-    if (member.held.index)
-      json.Number("held_term", member.held.term.value).Number("held_index", member.held.index.value);
-    all.Json(node, json.Close());
+    Json json = {{"peer_address", member.peer_address}, {"client_address", member.client_address}};
+    if (!member.incarnation.empty()) json["incarnation"] = member.incarnation;
+    if (member.promote) json["promote"] = true;
+    if (!member.replaces.empty()) json["replaces"] = member.replaces;
+    if (member.start != 0) json["start"] = member.start;
+    if (member.restarted_at.value != 0) json["restarted_at"] = member.restarted_at.value;
+    if (member.held.index) {
+      json["held_term"] = member.held.term.value;
+      json["held_index"] = member.held.index.value;
+    }
+    all[node] = json;
   }
-  return all.Close();
+  return all;
 }
 
 }  // namespace
@@ -68,13 +71,14 @@ Members BuildMembers(const Configuration& configuration, const std::map<NodeId, 
 
 std::string EncodeMembers(const Members& members) {
   const Configuration& configuration = members.configuration;
-  JsonFields json;
-  json.Texts("voters", configuration.voters).Texts("outgoing", configuration.outgoing);
-  json.Texts("learners", configuration.learners).Json("nodes", ToJson(members.nodes));
-  if (!members.joining.empty()) json.Json("joining", ToJson(members.joining));
-  if (!members.admission_keys.empty()) json.Texts("admission_keys", members.admission_keys);
-  json.TextIfAny("key_changed_by", members.key_changed_by);
-  return JsonFields().Json("members", json.Close()).Close();
+  Json json = {{"voters", configuration.voters},
+               {"outgoing", configuration.outgoing},
+               {"learners", configuration.learners},
+               {"nodes", ToJson(members.nodes)}};
+  if (!members.joining.empty()) json["joining"] = ToJson(members.joining);
+  if (!members.admission_keys.empty()) json["admission_keys"] = members.admission_keys;
+  if (!members.key_changed_by.empty()) json["key_changed_by"] = members.key_changed_by;
+  return Dump({{"members", json}});
 }
 
 std::optional<Members> DecodeMembers(std::string_view configuration) {

@@ -8,7 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
-#include "base/json_fields.h"
+#include "base/json_writer.h"
 #include "server/admin/remedy.h"
 #include "server/api/members_api.h"
 #include "server/http/client/connect_error.h"
@@ -27,9 +27,7 @@ std::string BodyOf(const Options& options, const std::string& incarnation) {
   const bool knows_host = options.own_grpc || options.has_own_http_address;
   const Address& http = knows_host ? options.http_peers.at(options.id) : options.http;
   const Address grpc = knows_host ? OwnGrpcAddress(options) : options.grpc;
-  JsonFields json;
-  json.Text("id", options.id).Text("grpc", ToString(grpc)).Text("http", ToString(http));
-  return json.Text("incarnation", incarnation).Close();
+  return Dump({{"id", options.id}, {"grpc", ToString(grpc)}, {"http", ToString(http)}, {"incarnation", incarnation}});
 }
 
 }  // namespace

@@ -6,7 +6,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "base/json.h"
-#include "base/json_fields.h"
+#include "base/json_writer.h"
 #include "server/api/cluster/cluster_view.h"
 
 namespace raftly {
@@ -51,9 +51,9 @@ absl::StatusOr<Timings> ConfigApi::Parse(const std::string& body, Timings curren
 
 HttpResponse ConfigApi::Describe() const {
   MutexLock lock(mutex_);
-  JsonFields json;
-  json.Text("node", self_).Number("election_timeout_ms", timings_.election_timeout / milliseconds(1));
-  return {.body = json.Number("heartbeat_ms", timings_.heartbeat / milliseconds(1)).Close()};
+  return {.body = Dump({{"node", self_},
+                        {"election_timeout_ms", timings_.election_timeout / milliseconds(1)},
+                        {"heartbeat_ms", timings_.heartbeat / milliseconds(1)}})};
 }
 
 HttpResponse ConfigApi::Change(const HttpRequest& request) {

@@ -6,7 +6,7 @@
 
 #include "base/clock.h"
 #include "base/json.h"
-#include "base/json_fields.h"
+#include "base/json_writer.h"
 
 namespace raftly {
 namespace {
@@ -27,7 +27,7 @@ HttpResponse Transfer(const HttpRequest& request, const LeaderProxy& leader_prox
     if (absl::IsFailedPrecondition(leader.status())) return std::nullopt;
     if (!leader.ok()) return TransferError(leader.status());
     const auto took = std::chrono::duration_cast<std::chrono::milliseconds>(SteadyNow() - begin);
-    return HttpResponse{.body = JsonFields().Text("leader_id", *leader).Number("took_ms", took.count()).Close()};
+    return HttpResponse{.body = Dump({{"leader_id", *leader}, {"took_ms", took.count()}})};
   });
 }
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "base/json_fields.h"
+#include "base/json_writer.h"
 #include "base/parse_number.h"
 #include "base/readable.h"
 #include "base/utf8.h"
@@ -62,24 +62,23 @@ std::string_view KindOf(const Entry& entry) {
   return "noop";
 }
 
-std::string EntryJson(const Entry& entry, const NodeStatus& status) {
-  return JsonFields()
-      .Number("index", entry.index.value)
-      .Number("term", entry.term.value)
-      .Text("type", entry.type == EntryType::kNormal ? "normal" : "config")
-      .Text("kind", KindOf(entry))
-      .Bool("committed", entry.index <= status.commit_index)
-      .Bool("applied", entry.index <= status.last_applied)
-      .Text("data", Rendered(entry))
-      .Close();
+Json EntryJson(const Entry& entry, const NodeStatus& status) {
+  return {{"index", entry.index.value},
+          {"term", entry.term.value},
+          {"type", entry.type == EntryType::kNormal ? "normal" : "config"},
+          {"kind", KindOf(entry)},
+          {"committed", entry.index <= status.commit_index},
+          {"applied", entry.index <= status.last_applied},
+          {"data", Rendered(entry)}};
 }
 
 HttpResponse Describe(const Entries& entries, Index last, const NodeStatus& status) {
-  JsonFields json;
-  json.Text("node", status.id).Number("last_index", last.value);
-  json.Number("commit_index", status.commit_index.value).Number("last_applied", status.last_applied.value);
-  json.List("entries", entries, [&](const Entry& entry) { return EntryJson(entry, status); });
-  return {.body = json.Close()};
+  Json json = {{"node", status.id},
+               {"last_index", last.value},
+               {"commit_index", status.commit_index.value},
+               {"last_applied", status.last_applied.value}};
+  json["entries"] = JsonArray(entries, [&](const Entry& entry) { return EntryJson(entry, status); });
+  return {.body = Dump(json)};
 }
 
 }  // namespace

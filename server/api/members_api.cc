@@ -9,7 +9,7 @@
 #include "absl/strings/str_join.h"
 #include "base/clock.h"
 #include "base/json.h"
-#include "base/json_fields.h"
+#include "base/json_writer.h"
 #include "base/net/address.h"
 #include "raft/membership/membership_steps.h"
 #include "raft/node/change_checks.h"
@@ -44,33 +44,40 @@ const char* ToString(PeerStatus::Progress progress) {
   return "replicate";
 }
 
-std::string MemberJson(const NodeStatus& status, const std::string& version, const NodeId& node, const Member& member) {
-  JsonFields json;
-  json.Text("id", node).Text("grpc", member.peer_address).Text("http", member.client_address);
-  json.Text("role", RoleOf(status.members->configuration, node)).Text("incarnation", member.incarnation);
+Json MemberJson(const NodeStatus& status, const std::string& version, const NodeId& node, const Member& member) {
+  Json json = {{"id", node},
+               {"grpc", member.peer_address},
+               {"http", member.client_address},
+               {"role", RoleOf(status.members->configuration, node)},
+               {"incarnation", member.incarnation}};
   const auto peer_status =
       std::find_if(status.peers.begin(), status.peers.end(), [&](const PeerStatus& one) { return one.id == node; });
   if (node == status.id) {
-    json.Number("match_index", status.last_index.value).Text("progress", "replicate").Text("version", version);
+    json["match_index"] = status.last_index.value;
+    json["progress"] = "replicate";
+    json["version"] = version;
   } else if (peer_status != status.peers.end()) {
-    json.Number("match_index", peer_status->match.value).Text("progress", ToString(peer_status->progress));
-    json.Text("version", peer_status->version);
+    json["match_index"] = peer_status->match.value;
+    json["progress"] = ToString(peer_status->progress);
+    json["version"] = peer_status->version;
     if (status.members->configuration.learners.contains(node)) {
-      json.Bool("caught_up", peer_status->caught_up).Bool("becomes_voter", member.promote);
+      json["caught_up"] = peer_status->caught_up;
+      json["becomes_voter"] = member.promote;
     }
     if (!peer_status->reachable && !peer_status->awaiting_first_reply)
-      json.Text("error", "no response for an election timeout");
+      json["error"] = "no response for an election timeout";
   }
-  return json.TextIfAny("replaces", member.replaces).Close();
+  if (!member.replaces.empty()) json["replaces"] = member.replaces;
+  return json;
 }
 
 HttpResponse Describe(const NodeStatus& status, const std::string& version) {
-  JsonFields json;
-  json.Text("cluster_id", status.cluster_id).Number("index", status.members_index.value);
-  json.Bool("joint", status.members->configuration.joint());
-  json.List("members", status.members->nodes,
-            [&](const auto& one) { return MemberJson(status, version, one.first, one.second); });
-  return {.body = json.Close()};
+  Json json = {{"cluster_id", status.cluster_id},
+               {"index", status.members_index.value},
+               {"joint", status.members->configuration.joint()}};
+  json["members"] = JsonArray(status.members->nodes,
+                              [&](const auto& one) { return MemberJson(status, version, one.first, one.second); });
+  return {.body = Dump(json)};
 }
 
 // ---- Requests -------------------------------------------------------------------------------------------------------
@@ -113,11 +120,10 @@ absl::StatusOr<MembershipRequest> ParseMembershipRequest(const HttpRequest& requ
 // Rewrites the request's body with the full addresses from `change`, for forwarding to the leader. A short address such
 // as ":8001" implies the client's IP address, which the leader would not know.
 HttpRequest WithAddresses(HttpRequest request, const MembershipRequest& change) {
-  JsonFields body;
-  body.Text("id", change.id).Text("grpc", change.member.peer_address).Text("http", change.member.client_address);
-  if (!change.member.incarnation.empty()) body.Text("incarnation", change.member.incarnation);
-  if (change.learner) body.Bool("learner", true);
-  request.body = body.Close();
+  Json body = {{"id", change.id}, {"grpc", change.member.peer_address}, {"http", change.member.client_address}};
+  if (!change.member.incarnation.empty()) body["incarnation"] = change.member.incarnation;
+  if (change.learner) body["learner"] = true;
+  request.body = Dump(body);
   return request;
 }
 
@@ -147,8 +153,9 @@ HttpResponse MembershipError(const absl::Status& status, const std::string& comm
         return 504;
     }
   };
-  return {.status = code(),
-          .body = JsonFields().Text("error", std::string(status.message())).TextIfAny("command", command).Close()};
+  Json json = {{"error", std::string(status.message())}};
+  if (!command.empty()) json["command"] = command;
+  return {.status = code(), .body = Dump(json)};
 }
 
 }  // namespace

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "base/json_fields.h"
+#include "base/json_writer.h"
 #include "base/parse_number.h"
 #include "raft/storage/snapshot_format.h"
 #include "server/api/kv/kv_request.h"
@@ -60,9 +60,10 @@ HttpResponse SnapshotApi::TakeSnapshot(const HttpRequest&) {
   const auto taken = dependencies_.take_snapshot();
   if (!taken.ok()) return SnapshotError(taken.status());
   const auto took = std::chrono::duration_cast<milliseconds>(std::chrono::steady_clock::now() - begin);
-  JsonFields json;
-  json.Text("node", dependencies_.self).Number("index", taken->last_included.index.value);
-  return {.body = json.Number("bytes", taken->bytes).Number("took_ms", took.count()).Close()};
+  return {.body = Dump({{"node", dependencies_.self},
+                        {"index", taken->last_included.index.value},
+                        {"bytes", taken->bytes},
+                        {"took_ms", took.count()}})};
 }
 
 HttpResponse SnapshotApi::Backup(const HttpRequest& request) {

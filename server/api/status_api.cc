@@ -3,7 +3,7 @@
 #include <string>
 #include <utility>
 
-#include "base/json_fields.h"
+#include "base/json_writer.h"
 #include "raft/state/errors.h"
 #include "server/api/cluster/cluster_view.h"
 
@@ -13,16 +13,22 @@ namespace {
 HttpResponse Ok() { return {.body = R"({"status":"ok"})"}; }
 
 HttpResponse Describe(const NodeStatus& status, Index oldest_change) {
-  JsonFields json;
-  json.Text("id", status.id).Text("state", ToString(status.role));
-  json.Number("term", status.term.value).Text("leader_id", status.leader);
-  json.Number("commit_index", status.commit_index.value).Number("last_applied", status.last_applied.value);
-  json.Number("first_index", status.first_index.value).Number("snapshot_index", status.snapshot_index.value);
-  json.Number("log_bytes", status.log_bytes).Number("oldest_change", oldest_change.value);
+  Json json = {{"id", status.id},
+               {"state", ToString(status.role)},
+               {"term", status.term.value},
+               {"leader_id", status.leader},
+               {"commit_index", status.commit_index.value},
+               {"last_applied", status.last_applied.value},
+               {"first_index", status.first_index.value},
+               {"snapshot_index", status.snapshot_index.value},
+               {"log_bytes", status.log_bytes},
+               {"oldest_change", oldest_change.value}};
   AddMemoryUse(json, status.memory);
   AddSnapshotTransfers(json, status.snapshot_transfers);
   AddStateProblems(json, status.state_corrupt, status.state_differs_from);
-  return {.body = json.BoolIfTrue("repairing", status.repairing).TextIfAny("error", status.error).Close()};
+  if (status.repairing) json["repairing"] = true;
+  if (!status.error.empty()) json["error"] = status.error;
+  return {.body = Dump(json)};
 }
 
 }  // namespace

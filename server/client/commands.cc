@@ -16,7 +16,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "base/json.h"
-#include "base/json_fields.h"
+#include "base/json_writer.h"
 #include "base/terminal.h"
 #include "raftly/client.h"
 #include "server/client/backup.h"
@@ -41,11 +41,9 @@ absl::StatusOr<std::string> TokenOf(const ClientCommand& command) {
 }
 
 // Returns a text like {"key":"k","value":"v","version":7}, without "value" if `value` is nullopt.
-std::string Json(const std::string& key, const std::optional<std::string>& value, uint64_t version) {
-  JsonFields json;
-  json.Text("key", key);
-  if (value) json.Text("value", *value);
-  return json.Number("version", version).Close();
+std::string JsonLine(const std::string& key, const std::optional<std::string>& value, uint64_t version) {
+  return absl::StrCat(R"({"key":)", JsonString(key), value ? R"(,"value":)" + JsonString(*value) : "", R"(,"version":)",
+                      version, "}");
 }
 
 absl::StatusOr<std::string> Fields(const std::string& body) {
@@ -70,11 +68,9 @@ std::string ToText(const client::TransactionResult& result) {
   return out;
 }
 
-std::string Json(const client::Change& change) {
-  JsonFields json;
-  json.Text("id", change.id).Text("op", change.deleted ? "delete" : "put").Text("key", change.key);
-  if (!change.deleted) json.Text("value", change.value);
-  return json.Number("version", change.version).Close();
+std::string JsonLine(const client::Change& change) {
+  return JoinObjects(Dump({{"id", change.id}, {"op", change.deleted ? "delete" : "put"}}),
+                     JsonLine(change.key, change.deleted ? std::nullopt : std::optional(change.value), change.version));
 }
 
 std::string ToText(const client::Change& change) {
@@ -82,22 +78,24 @@ std::string ToText(const client::Change& change) {
                       change.deleted ? "" : " = " + change.value);
 }
 
-std::string Json(const std::string& file, const BackupReport& report) {
+std::string JsonLine(const std::string& file, const BackupReport& report) {
   const LogPosition at = report.header.last_included;
-  JsonFields json;
-  json.Text("file", file).Number("index", at.index.value).Number("term", at.term.value);
-  return json.Text("cluster_id", report.cluster_id).Number("bytes", report.bytes).Close();
+  return Dump({{"file", file},
+               {"index", at.index.value},
+               {"term", at.term.value},
+               {"cluster_id", report.cluster_id},
+               {"bytes", report.bytes}});
 }
 
 std::string ToText(const std::string& file, const BackupReport& report) {
   return absl::StrCat("OK: ", file, ": ", Describe(report));
 }
 
-std::string Json(const client::Lease& lease, bool details) {
-  JsonFields json;
-  json.Number("id", lease.id).Number("ttl_ms", lease.ttl.count());
-  if (details) json.Number("remaining_ms", lease.remaining.count()).Texts("keys", lease.keys);
-  return json.Close();
+std::string JsonLine(const client::Lease& lease, bool details) {
+  Json json = {{"id", lease.id}, {"ttl_ms", lease.ttl.count()}};
+  if (!details) return Dump(json);
+  json["remaining_ms"] = lease.remaining.count();
+  return JoinObjects(Dump(json), ObjectWith("keys", JsonStrings(lease.keys)));
 }
 
 std::string ToText(const client::Lease& lease) {
@@ -184,7 +182,7 @@ class Runner {
         return client.Watch(
             {.prefix = key, .from = command_.from, .last_id = command_.last_id, .stale = command_.stale},
             [this](const client::Change& change) {
-              PrintLine(command_.json ? Json(change) : ToText(change));
+              PrintLine(command_.json ? JsonLine(change) : ToText(change));
               // End the watch if the output cannot be written, for example to a closed pipe.
               return std::fflush(out_) == 0;
             });
@@ -208,7 +206,7 @@ class Runner {
 
   absl::Status PrintVersion(const absl::StatusOr<uint64_t>& version, const std::string& text) {
     if (!version.ok()) return version.status();
-    PrintLine(command_.json ? Json(command_.key, std::nullopt, *version) : text);
+    PrintLine(command_.json ? JsonLine(command_.key, std::nullopt, *version) : text);
     return absl::OkStatus();
   }
 
@@ -218,7 +216,7 @@ class Runner {
       return PrintVersion(value->version,
                           absl::StrCat("OK: done at version ", value->version, "; the value is no longer stored"));
     }
-    PrintLine(command_.json ? Json(command_.key, value->value, value->version)
+    PrintLine(command_.json ? JsonLine(command_.key, value->value, value->version)
                             : absl::StrCat(command_.key, " = ", value->value));
     return absl::OkStatus();
   }
@@ -226,7 +224,7 @@ class Runner {
   absl::Status PrintLease(const absl::StatusOr<client::Lease>& lease) {
     if (!lease.ok()) return lease.status();
     const std::string text = command_.verb == Verb::kLeaseGrant ? absl::StrCat(lease->id) : ToText(*lease);
-    PrintLine(command_.json ? Json(*lease, command_.verb == Verb::kLeaseShow) : text);
+    PrintLine(command_.json ? JsonLine(*lease, command_.verb == Verb::kLeaseShow) : text);
     return absl::OkStatus();
   }
 
@@ -246,8 +244,7 @@ class Runner {
   absl::Status Revoke(client::Client& client, const client::WriteOptions& write) {
     if (absl::Status status = client.RevokeLease(write.lease, {.idempotency_key = write.idempotency_key}); !status.ok())
       return status;
-    PrintLine(command_.json ? JsonFields().Number("id", write.lease).Close()
-                            : absl::StrCat("OK: revoked lease ", write.lease));
+    PrintLine(command_.json ? Dump({{"id", write.lease}}) : absl::StrCat("OK: revoked lease ", write.lease));
     return absl::OkStatus();
   }
 
@@ -292,8 +289,7 @@ class Runner {
       if (!page->next) break;
       options.after = *page->next;
     }
-    PrintLine(command_.json ? JsonFields().Number("deleted", deleted).Close()
-                            : absl::StrCat("OK: deleted ", deleted, " keys"));
+    PrintLine(command_.json ? Dump({{"deleted", deleted}}) : absl::StrCat("OK: deleted ", deleted, " keys"));
     return absl::OkStatus();
   }
 
@@ -308,7 +304,7 @@ class Runner {
       if (!page.ok()) return page.status();
       for (const client::KeyValue& found : page->keys) {
         const auto value = command_.values ? std::optional(found.value) : std::nullopt;
-        PrintLine(command_.json ? Json(found.key, value, found.version)
+        PrintLine(command_.json ? JsonLine(found.key, value, found.version)
                                 : found.key + (command_.values ? " = " + found.value : ""));
       }
       if (!page->next) return absl::OkStatus();
@@ -402,7 +398,7 @@ class Runner {
   absl::Status PrintReport(const absl::StatusOr<BackupReport>& report, std::FILE* to) {
     if (!report.ok()) return report.status();
     if (command_.json) {
-      std::fprintf(to, "%s\n", Json(command_.file, *report).c_str());
+      std::fprintf(to, "%s\n", JsonLine(command_.file, *report).c_str());
     } else {
       PrintMessages(to, ToText(command_.file, *report) + "\n");
     }
@@ -420,11 +416,11 @@ class Runner {
     const auto version = client::ConflictingVersion(status);
     const std::string key = client::IdempotencyKeyOf(status);
     if (command_.json) {
-      JsonFields json;
-      json.Text("error", message).TextIfAny("command", cure_);
-      if (version) json.Number("version", *version);
-      if (code == ExitCode::kUnknown) json.TextIfAny("idempotency_key", key);
-      std::fprintf(err_, "%s\n", json.Close().c_str());
+      Json json = {{"error", message}};
+      if (!cure_.empty()) json["command"] = cure_;
+      if (version) json["version"] = *version;
+      if (code == ExitCode::kUnknown && !key.empty()) json["idempotency_key"] = key;
+      std::fprintf(err_, "%s\n", Dump(json).c_str());
       return code;
     }
     if (version && *version > 0) absl::StrAppend(&message, " (the key's version is ", *version, ")");

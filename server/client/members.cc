@@ -7,7 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "base/json.h"
-#include "base/json_fields.h"
+#include "base/json_writer.h"
 #include "base/terminal.h"
 #include "server/client/table.h"
 #include "server/http/url.h"
@@ -91,9 +91,9 @@ bool IsMembershipCommand(Verb verb) { return verb >= Verb::kMemberList; }
 client::Request MembersRequest(const ClientCommand& command) {
   const std::string member_path = absl::StrCat(kBase, "/", PercentEncode(command.member));
   const auto new_member_json = [&](const std::string& id) {
-    JsonFields json;
-    json.Text("id", id).Text("grpc", command.grpc).Text("http", command.http);
-    return json.BoolIfTrue("learner", command.learner).Close();
+    Json json = {{"id", id}, {"grpc", command.grpc}, {"http", command.http}};
+    if (command.learner) json["learner"] = true;
+    return Dump(json);
   };
   switch (command.verb) {
     case Verb::kMemberAdd:
@@ -110,7 +110,7 @@ client::Request MembersRequest(const ClientCommand& command) {
     case Verb::kLeader:
       return {.method = "POST",
               .target = "/api/cluster/leader",
-              .body = JsonFields().Text("id", command.member).Close(),
+              .body = Dump({{"id", command.member}}),
               .at_most_once = true};
     default:
       return {.target = kBase};

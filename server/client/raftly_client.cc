@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "base/json_fields.h"
+#include "base/json_writer.h"
 #include "base/net/tls_files.h"
 #include "server/client/endpoints.h"
 #include "server/client/responses.h"
@@ -72,6 +72,12 @@ absl::StatusOr<Lease> LeaseFromResponse(const absl::StatusOr<Response>& answer) 
   return ReadLease(answer->body);
 }
 
+// `json` is the encoded value of the field `name`.
+std::string BodyOfWrite(const char* name, const std::string& json, const WriteOptions& options) {
+  return absl::StrCat("{\"", name, "\":", json, options.lease == 0 ? "" : absl::StrCat(R"(,"lease":)", options.lease),
+                      "}");
+}
+
 }  // namespace
 
 absl::StatusOr<std::unique_ptr<Client>> Client::Open(ClientOptions options) {
@@ -114,7 +120,7 @@ absl::StatusOr<VersionedValue> Client::Get(const std::string& key, const ReadOpt
 }
 
 absl::StatusOr<uint64_t> Client::Put(const std::string& key, const std::string& value, const WriteOptions& options) {
-  std::string body = JsonFields().Text("value", value).NumberIfAny("lease", options.lease).Close();
+  std::string body = BodyOfWrite("value", JsonString(value), options);
   return VersionFromResponse(Perform(*endpoints_, Write("PUT", key, std::move(body), options), options, deadline_));
 }
 
@@ -124,13 +130,13 @@ absl::StatusOr<uint64_t> Client::Delete(const std::string& key, const WriteOptio
 }
 
 absl::StatusOr<VersionedValue> Client::Add(const std::string& key, int64_t delta, const WriteOptions& options) {
-  const std::string body = JsonFields().Number("add", delta).NumberIfAny("lease", options.lease).Close();
+  const std::string body = BodyOfWrite("add", absl::StrCat(delta), options);
   return ValueFromResponse(Perform(*endpoints_, Write("POST", key, body, options), options, deadline_));
 }
 
 absl::StatusOr<VersionedValue> Client::Append(const std::string& key, const std::string& text,
                                               const WriteOptions& options) {
-  const std::string body = JsonFields().Text("append", text).NumberIfAny("lease", options.lease).Close();
+  const std::string body = BodyOfWrite("append", JsonString(text), options);
   return ValueFromResponse(Perform(*endpoints_, Write("POST", key, body, options), options, deadline_));
 }
 
@@ -161,8 +167,7 @@ absl::StatusOr<std::string> Client::TransactJson(const std::string& json, const 
 
 absl::StatusOr<Lease> Client::GrantLease(std::chrono::milliseconds ttl, const WriteOptions& options) {
   if (absl::Status status = CheckOnlyIdempotencyKey(options); !status.ok()) return status;
-  const Request request{
-      .method = "POST", .target = "/api/leases", .body = JsonFields().Number("ttl_ms", ttl.count()).Close()};
+  const Request request{.method = "POST", .target = "/api/leases", .body = Dump({{"ttl_ms", ttl.count()}})};
   return LeaseFromResponse(Perform(*endpoints_, request, options, deadline_));
 }
 

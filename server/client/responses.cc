@@ -5,9 +5,9 @@
 #include "absl/strings/cord.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/strip.h"
 #include "base/json.h"
-#include "base/json_fields.h"
 
 namespace raftly::client {
 namespace {
@@ -53,13 +53,14 @@ absl::StatusCode CodeOf(int status) {
 
 uint64_t Version(const JsonObject& object, std::string_view name) { return object.Get<uint64_t>(name, 0); }
 
-std::string StepToJson(const Step& step) {
-  JsonFields json;
-  json.Text("op", kOps[static_cast<size_t>(step.op)]).Text("key", step.key);
+void AppendStep(std::string* out, const Step& step) {
+  absl::StrAppend(out, R"({"op":)", JsonString(kOps[static_cast<size_t>(step.op)]), R"(,"key":)", JsonString(step.key));
   // Fields that are set but do not belong to the operation are sent too, so that the server rejects the step.
-  if (step.op == Step::Op::kPut || step.op == Step::Op::kAppend || !step.value.empty()) json.Text("value", step.value);
-  if (step.op == Step::Op::kAdd || step.delta != 0) json.Number("by", step.delta);
-  return json.NumberIfAny("lease", step.lease).Close();
+  if (step.op == Step::Op::kPut || step.op == Step::Op::kAppend || !step.value.empty())
+    absl::StrAppend(out, R"(,"value":)", JsonString(step.value));
+  if (step.op == Step::Op::kAdd || step.delta != 0) absl::StrAppend(out, R"(,"by":)", step.delta);
+  if (step.lease != 0) absl::StrAppend(out, R"(,"lease":)", step.lease);
+  out->push_back('}');
 }
 
 }  // namespace
@@ -166,11 +167,12 @@ absl::StatusOr<Change> ReadChange(const std::string& id, const std::string& data
 }
 
 std::string ToJson(const Transaction& transaction) {
-  JsonFields json;
-  json.List("if", transaction.conditions, [](const Transaction::Comparison& one) {
-    return JsonFields().Text("key", one.key).Number("version", one.version).Close();
-  });
-  return json.List("then", transaction.then, StepToJson).List("else", transaction.otherwise, StepToJson).Close();
+  const auto append_condition = [](std::string* out, const Transaction::Comparison& one) {
+    absl::StrAppend(out, R"({"key":)", JsonString(one.key), R"(,"version":)", one.version, "}");
+  };
+  return absl::StrCat(R"({"if":[)", absl::StrJoin(transaction.conditions, ",", append_condition), R"(],"then":[)",
+                      absl::StrJoin(transaction.then, ",", AppendStep), R"(],"else":[)",
+                      absl::StrJoin(transaction.otherwise, ",", AppendStep), "]}");
 }
 
 }  // namespace raftly::client

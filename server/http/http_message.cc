@@ -1,7 +1,7 @@
 #include "server/http/http_message.h"
 
 #include "absl/strings/match.h"
-#include "base/json_fields.h"
+#include "base/json_writer.h"
 
 namespace raftly {
 
@@ -32,7 +32,7 @@ size_t HttpRequest::held_bytes() const {
 
 HttpResponse ErrorResponse(int status, std::string_view message) {
   HttpResponse response{.status = status};
-  response.body = JsonFields().Text("error", message).Close();
+  response.body = Dump({{"error", message}});
   if (status == 503) response.headers.emplace_back("Retry-After", "1");
   return response;
 }

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/json_fields.h"
+#include "base/json_writer.h"
 
 namespace raftly {
 namespace {
@@ -82,8 +82,7 @@ std::vector<std::string> Router::paths() const {
 void Router::Dispatch(const HttpRequest& request, HttpResponder reply) const {
   const Route* route = Find(request.path());
   if (route == nullptr) {
-    return reply(
-        {.status = 404, .body = JsonFields().Text("error", "no such path").Bool("unknown_path", true).Close()});
+    return reply({.status = 404, .body = Dump({{"error", "no such path"}, {"unknown_path", true}})});
   }
   if (const Method* method = Find(*route, request.method)) {
     const absl::Status input = ChangesSomething(request) ? CheckInput(request, method->accepted) : absl::OkStatus();

@@ -5,8 +5,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "base/json.h"
-#include "base/json_fields.h"
+#include "base/json_writer.h"
 
 namespace raftly {
 namespace {
@@ -354,7 +353,7 @@ WatchHub::ReadResult WatchHub::Watcher::Next(std::string& out) {
   if ((report || !serves.ok()) && next > sent_) AppendPosition(out);
   if (!serves.ok()) {
     ended_ = true;
-    const std::string json = JsonFields().Text("error", std::string(serves.message())).Close();
+    const std::string json = Dump({{"error", std::string(serves.message())}});
     absl::StrAppend(&out, "event: unavailable\ndata: ", json, "\n\n");
   }
   return out.size() == before ? ReadResult::kPending : ReadResult::kData;
@@ -373,8 +372,7 @@ WatchHub::ReadResult WatchHub::Watcher::ReadLog(ChangePosition from, ChangePosit
   if (batch.gone) {
     ended_ = true;
     const ChangePosition begin = hub_.changes_.bounds().begin;
-    const std::string json =
-        JsonFields().Text("error", EvictedMessage(begin)).Number("oldest", begin.index.value).Close();
+    const std::string json = Dump({{"error", EvictedMessage(begin)}, {"oldest", begin.index.value}});
     absl::StrAppend(&out, "event: gone\ndata: ", json, "\n\n");
     return ReadResult::kData;
   }

@@ -1,2 +1,2 @@
-raftly_test(base_test SOURCES checksum_test.cc flags_test.cc json_fields_test.cc json_test.cc sorted_queue_test.cc
+raftly_test(base_test SOURCES checksum_test.cc flags_test.cc json_writer_test.cc json_test.cc sorted_queue_test.cc
             LIBS raftly_base raftly_json absl::strings ZLIB::ZLIB)

@@ -10,7 +10,7 @@
 #include "absl/strings/str_split.h"
 #include "base/clock.h"
 #include "base/json.h"
-#include "base/json_fields.h"
+#include "base/json_writer.h"
 #include "server/http/url.h"
 
 namespace raftly {
@@ -273,11 +273,11 @@ HttpResponse AccessControl::End(const HttpRequest& request) {
 
 HttpResponse AccessControl::Describe(const HttpRequest& request) const {
   const bool known = request.caller != nullptr;
-  JsonFields json;
-  json.Bool("required", requires_token()).Text("name", known ? request.caller->name : "");
-  json.List("roles", known ? request.caller->roles : AccessRoles(),
-            [](AccessRole role) { return JsonString(ToString(role)); });
-  return {.body = json.Bool("encrypted", request.client != nullptr && request.client->encrypted).Close()};
+  Json json = {{"required", requires_token()}, {"name", known ? request.caller->name : ""}};
+  json["roles"] =
+      JsonArray(known ? request.caller->roles : AccessRoles(), [](AccessRole role) { return Json(ToString(role)); });
+  json["encrypted"] = request.client != nullptr && request.client->encrypted;
+  return {.body = Dump(json)};
 }
 
 }  // namespace raftly

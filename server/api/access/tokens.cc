@@ -10,7 +10,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/json.h"
-#include "base/json_fields.h"
+#include "base/json_writer.h"
 
 namespace raftly {
 namespace {
@@ -111,11 +111,11 @@ std::shared_ptr<const Caller> TokenTable::Find(const Digest& token) const {
 
 NewToken MakeToken(const std::string& name, const AccessRoles& roles, const std::string& random) {
   std::string token = absl::StrCat(kTokenPrefix, random);
-  const auto role_json = [](AccessRole role) { return JsonString(ToString(role)); };
-  JsonFields line;
-  line.Text("name", name).Text("sha256", ToHex(Sha256(token)));
-  line.Json("role", roles.size() == 1 ? role_json(*roles.begin()) : JsonList(roles, role_json));
-  return {std::move(token), line.Close()};
+  const auto role_json = [](AccessRole role) { return Json(ToString(role)); };
+  Json line = {{"name", name},
+               {"sha256", ToHex(Sha256(token))},
+               {"role", roles.size() == 1 ? role_json(*roles.begin()) : JsonArray(roles, role_json)}};
+  return {std::move(token), Dump(line)};
 }
 
 }  // namespace raftly

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "base/json_fields.h"
+#include "base/json_writer.h"
 #include "server/api/chaos/chaos_rules.h"
 #include "server/http/url.h"
 
@@ -27,7 +27,7 @@ void ChaosApi::Register(Router& router) {
 }
 
 HttpResponse ChaosApi::List() const {
-  return {.body = JsonFields().Text("node", self_).Json("rules", faults_.ToJson()).Close()};
+  return {.body = JoinObjects(Dump({{"node", self_}}), ObjectWith("rules", faults_.ToJson()))};
 }
 
 HttpResponse ChaosApi::Apply(const HttpRequest& request) {
@@ -35,28 +35,30 @@ HttpResponse ChaosApi::Apply(const HttpRequest& request) {
   if (!faults.ok()) return BadRequest(faults.status());
   const auto ids = faults_.Install(faults->rules, faults->lifetime);
   if (!ids.ok()) return BadRequest(ids.status());
-  return {.body = JsonFields().Texts("installed", *ids).Text("node", self_).Close()};
+  return {.body = Dump({{"installed", *ids}, {"node", self_}})};
 }
 
 HttpResponse ChaosApi::Heal() {
   faults_.Clear();
-  return {.body = JsonFields().Text("healed", self_).Close()};
+  return {.body = Dump({{"healed", self_}})};
 }
 
 HttpResponse ChaosApi::Remove(const HttpRequest& request) {
   const auto id = PercentDecode(request.path().substr(sizeof kRulePath - 1));
   if (!id.ok()) return BadRequest(id.status());
   if (!faults_.Remove(*id)) return ErrorResponse(404, "there is no such rule on this node");
-  return {.body = JsonFields().Text("removed", *id).Text("node", self_).Close()};
+  return {.body = Dump({{"removed", *id}, {"node", self_}})};
 }
 
 HttpResponse ChaosApi::Links() const {
   const auto link_json = [](const LinkTraffic& link) {
-    JsonFields json;
-    json.Text("from", link.from).Text("to", link.to);
-    return json.Number("appends", link.appends).Number("votes", link.votes).Number("losses", link.losses).Close();
+    return Json{{"from", link.from},
+                {"to", link.to},
+                {"appends", link.appends},
+                {"votes", link.votes},
+                {"losses", link.losses}};
   };
-  return {.body = JsonFields().Text("node", self_).List("links", links_(), link_json).Close()};
+  return {.body = Dump({{"node", self_}, {"links", JsonArray(links_(), link_json)}})};
 }
 
 }  // namespace raftly

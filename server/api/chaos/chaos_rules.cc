@@ -8,7 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "base/json_fields.h"
+#include "base/json_writer.h"
 
 namespace raftly {
 namespace {
@@ -73,16 +73,16 @@ std::vector<std::string> DescribeEach(std::vector<Rule> rules,
 
 }  // namespace
 
-JsonFields RuleFields(const Rule& rule) {
-  JsonFields fields;
-  if (!rule.id.empty()) fields.Text("id", rule.id);
-  if (rule.from_node) fields.Text("from_node", *rule.from_node);
-  if (rule.to_node) fields.Text("to_node", *rule.to_node);
-  fields.Text("action", ActionName(rule));
+Json RuleFields(const Rule& rule) {
+  Json fields = Json::object();
+  if (!rule.id.empty()) fields["id"] = rule.id;
+  if (rule.from_node) fields["from_node"] = *rule.from_node;
+  if (rule.to_node) fields["to_node"] = *rule.to_node;
+  fields["action"] = ActionName(rule);
   if (const auto* delay = std::get_if<Delay>(&rule.action))
-    fields.Json("params", JsonFields().Json("delay_ms", Ms(delay->delay)).Json("jitter_ms", Ms(delay->jitter)).Close());
-  if (const auto* loss = std::get_if<Loss>(&rule.action))
-    fields.Json("params", JsonFields().Json("loss_rate", Number(loss->rate)).Close());
+    fields["params"] = {{"delay_ms", JsonNumber(DoubleMs(delay->delay).count())},
+                        {"jitter_ms", JsonNumber(DoubleMs(delay->jitter).count())}};
+  if (const auto* loss = std::get_if<Loss>(&rule.action)) fields["params"] = {{"loss_rate", JsonNumber(loss->rate)}};
   return fields;
 }
 
@@ -94,9 +94,7 @@ std::vector<std::string> DescribeEndedFaults(std::vector<Rule> rules) {
   return DescribeEach(std::move(rules), DescribeEndedEffect);
 }
 
-std::string ToJson(absl::Span<const Rule> rules) {
-  return JsonList(rules, [](const Rule& rule) { return RuleFields(rule).Close(); });
-}
+std::string ToJson(absl::Span<const Rule> rules) { return Dump(JsonArray(rules, RuleFields)); }
 
 absl::StatusOr<RequestedFaults> ParseFaults(const std::string& body, absl::Span<const NodeId> nodes) {
   StrictJsonDocument document(body);

@@ -10,7 +10,7 @@
 #include "absl/status/statusor.h"
 #include "absl/types/span.h"
 #include "base/json.h"
-#include "base/json_fields.h"
+#include "nlohmann/json_fwd.hpp"
 #include "transport/network_rules.h"
 
 namespace raftly {
@@ -19,7 +19,7 @@ namespace raftly {
 using FaultLifetime = std::optional<std::chrono::milliseconds>;
 inline constexpr std::chrono::milliseconds kMaxFaultLifetime = std::chrono::hours(24);
 
-JsonFields RuleFields(const Rule& rule);
+nlohmann::ordered_json RuleFields(const Rule& rule);
 std::string ToJson(absl::Span<const Rule> rules);
 // Describes each fault for people, for example "messages to and from node3 are dropped". Two rules that do the same in
 // opposite directions are one fault.

@@ -4,7 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/json.h"
-#include "base/json_fields.h"
+#include "base/json_writer.h"
 #include "server/api/chaos/chaos_api.h"
 #include "server/api/chaos/chaos_rules.h"
 #include "server/api/cluster/cluster_view.h"
@@ -29,7 +29,7 @@ std::vector<Rule> BothDirections(const std::string& name, const NodeId& node, de
 
 // Converts `body`, the response of `node` to a request to change its fault rules, into a JSON object that lists the
 // installed rules' ids. Adds an "error" field if the request failed or the response is invalid.
-std::string RowJson(const NodeId& node, const FanOut::Body& body) {
+Json RowJson(const NodeId& node, const FanOut::Body& body) {
   std::vector<std::string> installed;
   absl::Status status = body.status();
   if (body.ok()) {
@@ -37,10 +37,9 @@ std::string RowJson(const NodeId& node, const FanOut::Body& body) {
     installed = answer.object().Get<std::vector<std::string>>("installed");
     status = answer.status();
   }
-  JsonFields json;
-  json.Text("node", node).Texts("installed", installed);
-  if (!status.ok()) json.Text("error", std::string(status.message()));
-  return json.Close();
+  Json json = {{"node", node}, {"installed", installed}};
+  if (!status.ok()) json["error"] = std::string(status.message());
+  return json;
 }
 
 }  // namespace
@@ -110,22 +109,22 @@ HttpResponse ClusterChaosApi::Loss(const HttpRequest& request) {
 }
 
 HttpResponse ClusterChaosApi::Heal() {
-  JsonFields outcomes;
+  Json outcomes = Json::object();
   for (const auto& [node, body] : fan_out_.Broadcast(PostTo("/api/chaos/heal", {}))) {
-    outcomes.Text(node, body.ok() ? "ok" : std::string(body.status().message()));
+    outcomes[node] = body.ok() ? "ok" : std::string(body.status().message());
   }
-  return {.body = JsonFields().Json("healed", outcomes.Close()).Close()};
+  return {.body = Dump({{"healed", outcomes}})};
 }
 
 HttpResponse ClusterChaosApi::Install(const char* action, const std::vector<NodeId>& nodes,
                                       const std::vector<Rule>& rules, FaultLifetime lifetime) {
-  JsonFields fields = JsonFields().Json("rules", ToJson(rules));
-  if (lifetime) fields.Number("for_ms", lifetime->count());
-  const std::string body = fields.Close();
+  Json fields = {{"rules", JsonArray(rules, RuleFields)}};
+  if (lifetime) fields["for_ms"] = lifetime->count();
+  const std::string body = Dump(fields);
   std::map<NodeId, HttpRequest> requests;
   for (const NodeId& node : nodes) requests.emplace(node, PostTo("/api/chaos/apply", body));
   const auto row_json = [](const auto& response) { return RowJson(response.first, response.second); };
-  return {.body = JsonFields().Text("action", action).List("results", fan_out_.Send(requests), row_json).Close()};
+  return {.body = Dump({{"action", action}, {"results", JsonArray(fan_out_.Send(requests), row_json)}})};
 }
 
 }  // namespace raftly

@@ -6,7 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/clock.h"
-#include "base/json_fields.h"
+#include "base/json_writer.h"
 #include "base/readable.h"
 
 namespace raftly {
@@ -82,12 +82,14 @@ void InjectedFaults::ScheduleExpiry() {
 
 std::string InjectedFaults::ToJson() const {
   MutexLock lock(mutex_);
-  return JsonList(rules_.List(), [expiries = expiries_](const Rule& rule) {
-    JsonFields fields = RuleFields(rule);
-    if (const auto found = expiries.find(rule.id); found != expiries.end())
-      fields.Number("for_ms", found->second.lifetime.count()).Number("expires_at", found->second.timestamp_ms);
-    return fields.Close();
-  });
+  return Dump(JsonArray(rules_.List(), [expiries = expiries_](const Rule& rule) {
+    Json fields = RuleFields(rule);
+    if (const auto found = expiries.find(rule.id); found != expiries.end()) {
+      fields["for_ms"] = found->second.lifetime.count();
+      fields["expires_at"] = found->second.timestamp_ms;
+    }
+    return fields;
+  }));
 }
 
 FaultReport InjectedFaults::Report() const {

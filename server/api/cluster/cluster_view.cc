@@ -5,9 +5,10 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "base/clock.h"
 #include "base/json.h"
-#include "base/json_fields.h"
+#include "base/json_writer.h"
 
 namespace raftly {
 namespace {
@@ -20,35 +21,42 @@ std::string CheckResponder(JsonDocument& answer, std::string_view name, const No
   return id == node ? std::string() : absl::StrCat("\"", id, "\" responds at this node's address");
 }
 
-std::string NodeSummaryJson(const NodeSummary& row) {
-  JsonFields json;
-  json.Text("id", row.id).Text("state", row.state).Number("term", row.term).Text("leader_id", row.leader_id);
-  json.Number("commit_index", row.commit_index).Number("last_applied", row.last_applied);
-  json.Number("first_index", row.first_index).Number("snapshot_index", row.snapshot_index);
-  json.Number("log_bytes", row.log_bytes);
+Json NodeSummaryJson(const NodeSummary& row) {
+  Json json = {{"id", row.id},
+               {"state", row.state},
+               {"term", row.term},
+               {"leader_id", row.leader_id},
+               {"commit_index", row.commit_index},
+               {"last_applied", row.last_applied},
+               {"first_index", row.first_index},
+               {"snapshot_index", row.snapshot_index},
+               {"log_bytes", row.log_bytes}};
   AddSnapshotTransfers(json, row.snapshot_transfers);
-  json.Bool("reachable", row.reachable);
+  json["reachable"] = row.reachable;
   AddMemoryUse(json, row.memory);
   AddStateProblems(json, row.state_corrupt, row.state_differs_from);
-  return json.TextIfAny("error", row.error).Close();
+  if (!row.error.empty()) json["error"] = row.error;
+  return json;
 }
 
 }  // namespace
 
-void AddMemoryUse(JsonFields& json, const MemoryUse& memory) {
-  if (memory.limit != 0) json.Number("memory_bytes", memory.bytes).Number("memory_limit_bytes", memory.limit);
+void AddMemoryUse(Json& json, const MemoryUse& memory) {
+  if (memory.limit == 0) return;
+  json["memory_bytes"] = memory.bytes;
+  json["memory_limit_bytes"] = memory.limit;
 }
 
-void AddSnapshotTransfers(JsonFields& json, const std::vector<SnapshotTransferStatus>& snapshot_transfers) {
+void AddSnapshotTransfers(Json& json, const std::vector<SnapshotTransferStatus>& snapshot_transfers) {
   if (snapshot_transfers.empty()) return;
-  json.List("snapshot_transfers", snapshot_transfers, [](const SnapshotTransferStatus& transfer) {
-    return JsonFields().Text("to", transfer.to).Number("percent", transfer.percent).Close();
+  json["snapshot_transfers"] = JsonArray(snapshot_transfers, [](const SnapshotTransferStatus& transfer) {
+    return Json{{"to", transfer.to}, {"percent", transfer.percent}};
   });
 }
 
-void AddStateProblems(JsonFields& json, bool corrupt, const std::vector<NodeId>& differs_from) {
-  json.BoolIfTrue("state_corrupt", corrupt);
-  if (!differs_from.empty()) json.Texts("state_differs_from", differs_from);
+void AddStateProblems(Json& json, bool corrupt, const std::vector<NodeId>& differs_from) {
+  if (corrupt) json["state_corrupt"] = true;
+  if (!differs_from.empty()) json["state_differs_from"] = differs_from;
 }
 
 HttpRequest StatusRequest() { return {.method = "GET", .target = "/status"}; }
@@ -106,22 +114,24 @@ ClusterView FetchClusterView(FanOut& fan_out) {
 }
 
 std::string ToJson(const ClusterView& view) {
-  JsonFields json;
-  json.List("nodes", view.nodes, NodeSummaryJson).Text("leader_id", view.leader_id);
-  return json.Number("term", view.term).Number("timestamp", view.timestamp_ms).Close();
+  return Dump({{"nodes", JsonArray(view.nodes, NodeSummaryJson)},
+               {"leader_id", view.leader_id},
+               {"term", view.term},
+               {"timestamp", view.timestamp_ms}});
 }
 
 std::string MergeResponses(std::string_view name, const FanOut::Bodies& bodies, std::string_view blank) {
-  const auto response_json = [blank](const auto& response) {
-    const auto& [node, body] = response;
+  std::vector<std::string> responses;
+  for (const auto& [node, body] : bodies) {
     std::string error(body.status().message());
     if (body.ok()) {
       JsonDocument answer(*body);
       error = CheckResponder(answer, "node", node);
     }
-    return error.empty() ? *body : JsonFields().Text("node", node).FieldsOf(blank).Text("error", error).Close();
-  };
-  return JsonFields().List(name, bodies, response_json).Close();
+    responses.push_back(
+        error.empty() ? *body : JoinObjects(JoinObjects(Dump({{"node", node}}), blank), Dump({{"error", error}})));
+  }
+  return ObjectWith(name, "[" + absl::StrJoin(responses, ",") + "]");
 }
 
 std::string MergeRules(const FanOut::Bodies& bodies) { return MergeResponses("peers", bodies, R"({"rules":[]})"); }

@@ -6,7 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "base/json_fields.h"
+#include "base/json.h"
+#include "nlohmann/json_fwd.hpp"
 #include "raft/node/node_status.h"
 #include "raftly/types.h"
 #include "server/api/cluster/fan_out.h"
@@ -42,11 +43,11 @@ struct ClusterView {
 };
 
 // Adds "memory_bytes" and "memory_limit_bytes" if the node has a memory limit.
-void AddMemoryUse(JsonFields& json, const MemoryUse& memory);
+void AddMemoryUse(nlohmann::ordered_json& json, const MemoryUse& memory);
 // Adds "snapshot_transfers" if there are any.
-void AddSnapshotTransfers(JsonFields& json, const std::vector<SnapshotTransferStatus>& snapshot_transfers);
+void AddSnapshotTransfers(nlohmann::ordered_json& json, const std::vector<SnapshotTransferStatus>& snapshot_transfers);
 // Adds "state_corrupt" and "state_differs_from", each only if there is a problem to report.
-void AddStateProblems(JsonFields& json, bool corrupt, const std::vector<NodeId>& differs_from);
+void AddStateProblems(nlohmann::ordered_json& json, bool corrupt, const std::vector<NodeId>& differs_from);
 
 HttpRequest StatusRequest();
 // Parses the response of `node` to GET /status. If the request failed, the summary marks the node as unreachable.

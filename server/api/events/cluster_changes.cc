@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "base/json.h"
-#include "base/json_fields.h"
+#include "base/json_writer.h"
 
 namespace raftly {
 namespace {
@@ -26,7 +26,7 @@ std::vector<Event> ClusterChanges::Next(const ClusterView& view) {
 // Reports a change only when there is a new leader (docs/api.md), not when the leader is lost.
 void ClusterChanges::Leader(const ClusterView& view, std::vector<Event>& events) {
   if (view.leader_id.empty() || view.leader_id == leader_) return;
-  std::string data = JsonFields().Text("from", leader_).Text("to", view.leader_id).Close();
+  std::string data = Dump({{"from", leader_}, {"to", view.leader_id}});
   events.push_back({.type = "leader_change", .node = view.leader_id, .data = std::move(data)});
   leader_ = view.leader_id;
 }
@@ -35,7 +35,7 @@ void ClusterChanges::Leader(const ClusterView& view, std::vector<Event>& events)
 // unreachable.
 void ClusterChanges::Term(const ClusterView& view, std::vector<Event>& events) {
   if (view.term <= term_) return;
-  events.push_back({.type = "term_change", .data = JsonFields().Number("from", term_).Number("to", view.term).Close()});
+  events.push_back({.type = "term_change", .data = Dump({{"from", term_}, {"to", view.term}})});
   term_ = view.term;
 }
 
@@ -49,9 +49,7 @@ void ClusterChanges::Nodes(const ClusterView& view, std::vector<Event>& events) 
     const auto [known, is_new] = reachable_.emplace(row.id, row.reachable);
     if (is_new || known->second == row.reachable) continue;
     known->second = row.reachable;
-    events.push_back({.type = row.reachable ? "node_up" : "node_down",
-                      .node = row.id,
-                      .data = JsonFields().Text("id", row.id).Close()});
+    events.push_back({.type = row.reachable ? "node_up" : "node_down", .node = row.id, .data = Dump({{"id", row.id}})});
   }
 }
 
@@ -82,11 +80,13 @@ void LinkChanges::Add(const NodeId& node, const std::string& answer) {
 std::string ToJson(const LinkChanges::Links& links) {
   const auto link_json = [](const auto& link) {
     const auto& [ends, counts] = link;
-    JsonFields json;
-    json.Text("from", ends.first).Text("to", ends.second);
-    return json.Number("appends", counts.appends).Number("votes", counts.votes).Number("losses", counts.losses).Close();
+    return Json{{"from", ends.first},
+                {"to", ends.second},
+                {"appends", counts.appends},
+                {"votes", counts.votes},
+                {"losses", counts.losses}};
   };
-  return JsonFields().List("links", links, link_json).Close();
+  return Dump({{"links", JsonArray(links, link_json)}});
 }
 
 }  // namespace raftly

@@ -3,16 +3,17 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
-#include "base/json_fields.h"
+#include "base/json_writer.h"
 #include "base/parse_number.h"
 
 namespace raftly {
 namespace {
 
 std::string Format(const std::string& epoch, uint64_t id, const Event& event) {
-  JsonFields json;
-  json.Text("type", event.type).Number("timestamp", event.timestamp_ms).TextIfAny("node_id", event.node);
-  std::string out = absl::StrCat("id: ", epoch, "-", id, "\ndata: ", json.Json("data", event.data).Close(), "\n\n");
+  Json json = {{"type", event.type}, {"timestamp", event.timestamp_ms}};
+  if (!event.node.empty()) json["node_id"] = event.node;
+  std::string out =
+      absl::StrCat("id: ", epoch, "-", id, "\ndata: ", JoinObjects(Dump(json), ObjectWith("data", event.data)), "\n\n");
   // Replace line breaks in the JSON with spaces, because they would end the data field of a Server-Sent Event. This
   // changes no value, since line breaks inside JSON strings are escaped.
   std::replace(out.begin() + static_cast<ptrdiff_t>(out.find('\n')) + 1, out.end() - 2, '\n', ' ');

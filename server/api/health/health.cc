@@ -3,7 +3,7 @@
 #include <array>
 
 #include "absl/strings/str_cat.h"
-#include "base/json_fields.h"
+#include "base/json_writer.h"
 
 namespace raftly {
 namespace {
@@ -13,40 +13,32 @@ std::string_view StateName(Severity worst) {
   return kStates[static_cast<size_t>(worst)];
 }
 
-std::string ProblemJson(const HealthProblem& problem) {
-  return JsonFields()
-      .Text("kind", problem.kind)
-      .Text("severity", ToString(problem.severity))
-      .Text("node", problem.node)
-      .Number("since", problem.since_ms)
-      .Text("title", problem.title)
-      .Text("evidence", problem.evidence)
-      .Text("action", problem.action)
-      .TextIfAny("command", problem.command)
-      .Text("docs", problem.docs)
-      .Close();
+Json ProblemJson(const HealthProblem& problem) {
+  Json json = {{"kind", problem.kind},    {"severity", ToString(problem.severity)},
+               {"node", problem.node},    {"since", problem.since_ms},
+               {"title", problem.title},  {"evidence", problem.evidence},
+               {"action", problem.action}};
+  if (!problem.command.empty()) json["command"] = problem.command;
+  json["docs"] = problem.docs;
+  return json;
 }
 
-std::string MemberHealthJson(const MemberHealth& member) {
-  return JsonFields()
-      .Text("id", member.id)
-      .Text("role", member.role)
-      .Text("state", StateName(member.severity))
-      .Bool("reachable", member.reachable)
-      .Bool("acknowledging", member.acknowledging)
-      .Bool("available", member.available)
-      .Json("lag", member.lag ? absl::StrCat(*member.lag) : "null")
-      .Text("version", member.version)
-      .Close();
+Json MemberHealthJson(const MemberHealth& member) {
+  return {{"id", member.id},
+          {"role", member.role},
+          {"state", StateName(member.severity)},
+          {"reachable", member.reachable},
+          {"acknowledging", member.acknowledging},
+          {"available", member.available},
+          {"lag", member.lag ? Json(*member.lag) : nullptr},
+          {"version", member.version}};
 }
 
-std::string ClientsJson(const ClientActivity& clients) {
-  return JsonFields()
-      .Bool("active", clients != ClientActivity())
-      .Number("requests_last_minute", clients.requests_last_minute)
-      .Number("watchers", clients.watchers)
-      .Number("leases", clients.leases)
-      .Close();
+Json ClientsJson(const ClientActivity& clients) {
+  return {{"active", clients != ClientActivity()},
+          {"requests_last_minute", clients.requests_last_minute},
+          {"watchers", clients.watchers},
+          {"leases", clients.leases}};
 }
 
 }  // namespace
@@ -57,21 +49,19 @@ std::string_view ToString(Severity severity) {
 }
 
 std::string ToJson(const ClusterHealth& health) {
-  return JsonFields()
-      .Text("state", StateName(health.severity))
-      .Text("summary", health.summary)
-      .Text("assessed_by", health.assessed_by)
-      .Text("cluster_id", health.cluster_id)
-      .Number("timestamp", health.timestamp_ms)
-      .Text("leader_id", health.leader_id)
-      .Number("term", health.term)
-      .Number("voters", health.voters)
-      .Number("voters_available", health.voters_available)
-      .Number("failures_tolerated", health.failures_tolerated)
-      .List("problems", health.problems, ProblemJson)
-      .List("nodes", health.nodes, MemberHealthJson)
-      .Json("clients", ClientsJson(health.clients))
-      .Close();
+  return Dump({{"state", StateName(health.severity)},
+               {"summary", health.summary},
+               {"assessed_by", health.assessed_by},
+               {"cluster_id", health.cluster_id},
+               {"timestamp", health.timestamp_ms},
+               {"leader_id", health.leader_id},
+               {"term", health.term},
+               {"voters", health.voters},
+               {"voters_available", health.voters_available},
+               {"failures_tolerated", health.failures_tolerated},
+               {"problems", JsonArray(health.problems, ProblemJson)},
+               {"nodes", JsonArray(health.nodes, MemberHealthJson)},
+               {"clients", ClientsJson(health.clients)}});
 }
 
 }  // namespace raftly

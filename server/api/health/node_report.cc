@@ -3,34 +3,30 @@
 #include <utility>
 
 #include "base/json.h"
-#include "base/json_fields.h"
+#include "base/json_writer.h"
 
 namespace raftly {
 namespace {
 
-std::string PeerReportJson(const std::pair<const NodeId, PeerReport>& entry) {
+Json PeerReportJson(const std::pair<const NodeId, PeerReport>& entry) {
   const auto& [id, peer] = entry;
-  return JsonFields()
-      .Text("id", id)
-      .Number("match_index", peer.match_index)
-      .Bool("responding", peer.responding)
-      .Number("silent_ms", peer.silent_ms)
-      .Bool("lagging", peer.lagging)
-      .Bool("state_differs", peer.state_differs)
-      .Number("memory_limit_bytes", peer.memory_limit)
-      .Text("grpc", peer.grpc)
-      .Text("http", peer.http)
-      .Close();
+  return {{"id", id},
+          {"match_index", peer.match_index},
+          {"responding", peer.responding},
+          {"silent_ms", peer.silent_ms},
+          {"lagging", peer.lagging},
+          {"state_differs", peer.state_differs},
+          {"memory_limit_bytes", peer.memory_limit},
+          {"grpc", peer.grpc},
+          {"http", peer.http}};
 }
 
-std::string CertificateJson(const CertificateReport& certificate) {
-  return JsonFields()
-      .Text("flag", certificate.flag)
-      .Number("lifetime_ms", certificate.lifetime_ms)
-      .Number("expires_in_ms", certificate.expires_in_ms)
-      .Text("authority", certificate.authority)
-      .Bool("untrusted", certificate.untrusted)
-      .Close();
+Json CertificateJson(const CertificateReport& certificate) {
+  return {{"flag", certificate.flag},
+          {"lifetime_ms", certificate.lifetime_ms},
+          {"expires_in_ms", certificate.expires_in_ms},
+          {"authority", certificate.authority},
+          {"untrusted", certificate.untrusted}};
 }
 
 // Reads a duration in milliseconds. The range is limited, so that adding the duration to a timestamp cannot overflow.
@@ -42,55 +38,53 @@ int64_t ReadMs(const JsonObject& object, std::string_view name) {
 }  // namespace
 
 std::string ToJson(const NodeReport& report) {
-  return JsonFields()
-      .Text("node", report.id)
-      .Text("version", report.version)
-      .Number("term", report.term)
-      .Text("leader_id", report.leader_id)
-      .Number("leaderless_ms", report.leaderless_ms)
-      .Number("terms_last_minute", report.terms_last_minute)
-      .Number("commit_index", report.commit_index)
-      .Bool("lost_vote", report.lost_vote)
-      .Bool("removed", report.removed)
-      .Bool("repairing", report.repairing)
-      .Bool("state_corrupt", report.state_corrupt)
-      .Text("peer_error", report.peer_error)
-      .Bool("disk_full", report.disk.full)
-      .Number("disk_free_bytes", report.disk.free_bytes)
-      .Number("disk_size_bytes", report.disk.size_bytes)
-      .Number("disk_stalled_ms", report.disk.stalled_ms)
-      .Number("mean_sync_ms", report.disk.mean_sync_ms)
-      .Number("memory_bytes", report.memory.bytes)
-      .Number("memory_limit_bytes", report.memory.limit)
-      .Number("snapshot_due_ms", report.snapshot.due_ms)
-      .Text("snapshot_error", report.snapshot.error)
-      .List("certificates", report.certificates, CertificateJson)
-      .Texts("faults", report.faults.descriptions)
-      .Number("faults_end_in_ms", report.faults.end_in_ms)
-      .Number("requests_last_minute", report.clients.requests_last_minute)
-      .Number("watchers", report.clients.watchers)
-      .Number("leases", report.clients.leases)
-      .Number("failed_requests", report.failed.count)
-      .Number("answered_requests", report.failed.answered)
-      .Number("failing_seconds", report.failed.seconds)
-      .Number("last_failure_status", report.failed.last_status)
-      .Number("leader_unreachable_ms", report.leader_unreachable_ms)
-      .Number("disk_free_inodes", report.disk.free_inodes)
-      .Number("disk_inodes", report.disk.inodes)
-      .Bool("memory_rejects_writes", report.memory_rejects_writes)
-      .Text("storage_error", report.files.storage_error)
-      .Text("file_damage", report.files.damage)
-      .Bool("file_damage_repaired", report.files.damage_repaired)
-      .Text("settings_error", report.files.settings_error)
-      .Number("open_descriptors", report.process.open_descriptors)
-      .Number("descriptor_limit", report.process.descriptor_limit)
-      .Number("resident_memory_bytes", report.process.resident_bytes)
-      .Number("usable_memory_bytes", report.process.usable_bytes)
-      .Bool("lost_directory", report.lost_directory)
-      .Bool("second_cluster", report.second_cluster)
-      .Text("grpc", report.grpc)
-      .List("peers", report.peers, PeerReportJson)
-      .Close();
+  return Dump({{"node", report.id},
+               {"version", report.version},
+               {"term", report.term},
+               {"leader_id", report.leader_id},
+               {"leaderless_ms", report.leaderless_ms},
+               {"terms_last_minute", report.terms_last_minute},
+               {"commit_index", report.commit_index},
+               {"lost_vote", report.lost_vote},
+               {"removed", report.removed},
+               {"repairing", report.repairing},
+               {"state_corrupt", report.state_corrupt},
+               {"peer_error", report.peer_error},
+               {"disk_full", report.disk.full},
+               {"disk_free_bytes", report.disk.free_bytes},
+               {"disk_size_bytes", report.disk.size_bytes},
+               {"disk_stalled_ms", report.disk.stalled_ms},
+               {"mean_sync_ms", report.disk.mean_sync_ms},
+               {"memory_bytes", report.memory.bytes},
+               {"memory_limit_bytes", report.memory.limit},
+               {"snapshot_due_ms", report.snapshot.due_ms},
+               {"snapshot_error", report.snapshot.error},
+               {"certificates", JsonArray(report.certificates, CertificateJson)},
+               {"faults", report.faults.descriptions},
+               {"faults_end_in_ms", report.faults.end_in_ms},
+               {"requests_last_minute", report.clients.requests_last_minute},
+               {"watchers", report.clients.watchers},
+               {"leases", report.clients.leases},
+               {"failed_requests", report.failed.count},
+               {"answered_requests", report.failed.answered},
+               {"failing_seconds", report.failed.seconds},
+               {"last_failure_status", report.failed.last_status},
+               {"leader_unreachable_ms", report.leader_unreachable_ms},
+               {"disk_free_inodes", report.disk.free_inodes},
+               {"disk_inodes", report.disk.inodes},
+               {"memory_rejects_writes", report.memory_rejects_writes},
+               {"storage_error", report.files.storage_error},
+               {"file_damage", report.files.damage},
+               {"file_damage_repaired", report.files.damage_repaired},
+               {"settings_error", report.files.settings_error},
+               {"open_descriptors", report.process.open_descriptors},
+               {"descriptor_limit", report.process.descriptor_limit},
+               {"resident_memory_bytes", report.process.resident_bytes},
+               {"usable_memory_bytes", report.process.usable_bytes},
+               {"lost_directory", report.lost_directory},
+               {"second_cluster", report.second_cluster},
+               {"grpc", report.grpc},
+               {"peers", JsonArray(report.peers, PeerReportJson)}});
 }
 
 absl::StatusOr<NodeReport> ParseNodeReport(const std::string& json) {

@@ -9,7 +9,7 @@
 
 #include "base/clock.h"
 #include "base/json.h"
-#include "base/json_fields.h"
+#include "base/json_writer.h"
 #include "base/readable.h"
 
 namespace raftly {
@@ -44,31 +44,25 @@ std::vector<Item> NewerThan(const std::deque<std::pair<Time, Item>>& items, Time
   return found;
 }
 
-JsonFields EventFields(const HistoryEvent& event) {
-  return JsonFields()
-      .Number("timestamp", event.timestamp_ms)
-      .Text("type", event.type)
-      .Text("node_id", event.node)
-      .Text("severity", ToString(event.severity))
-      .Text("kind", event.kind)
-      .Text("text", event.text)
-      .NumberIfAny("since", event.since_ms)
-      .NumberIfAny("term", event.term);
+Json EventFields(const HistoryEvent& event) {
+  Json json = {{"timestamp", event.timestamp_ms},      {"type", event.type}, {"node_id", event.node},
+               {"severity", ToString(event.severity)}, {"kind", event.kind}, {"text", event.text}};
+  if (event.since_ms != 0) json["since"] = event.since_ms;
+  if (event.term != 0) json["term"] = event.term;
+  return json;
 }
 
-std::string SampleJson(const HistorySample& sample) {
-  const auto rounded = [](double value) { return std::round(value * 100) / 100; };
-  return JsonFields()
-      .Number("timestamp", sample.timestamp_ms)
-      .Number("term", sample.term)
-      .Number("commit_index", sample.commit_index)
-      .Number("lag", sample.lag)
-      .Number("reads_per_s", rounded(sample.reads_per_s))
-      .Number("writes_per_s", rounded(sample.writes_per_s))
-      .Number("errors_per_s", rounded(sample.errors_per_s))
-      .Number("write_ms", rounded(sample.write_ms))
-      .Number("sync_ms", rounded(sample.sync_ms))
-      .Close();
+Json SampleJson(const HistorySample& sample) {
+  const auto rounded = [](double value) { return JsonNumber(std::round(value * 100) / 100); };
+  return {{"timestamp", sample.timestamp_ms},
+          {"term", sample.term},
+          {"commit_index", sample.commit_index},
+          {"lag", sample.lag},
+          {"reads_per_s", rounded(sample.reads_per_s)},
+          {"writes_per_s", rounded(sample.writes_per_s)},
+          {"errors_per_s", rounded(sample.errors_per_s)},
+          {"write_ms", rounded(sample.write_ms)},
+          {"sync_ms", rounded(sample.sync_ms)}};
 }
 
 HistoryEvent ReadHistoryEvent(const JsonObject& object) {
@@ -172,11 +166,8 @@ std::string RecentHistory::ToJson(Time now, int64_t since_ms) const {
     events = NewerThan(events_, now, since_ms);
     samples = NewerThan(samples_, now, since_ms);
   }
-  return JsonFields()
-      .Text("node", self_)
-      .List("events", events, [](const HistoryEvent& event) { return EventFields(event).Close(); })
-      .List("samples", samples, SampleJson)
-      .Close();
+  return Dump(
+      {{"node", self_}, {"events", JsonArray(events, EventFields)}, {"samples", JsonArray(samples, SampleJson)}});
 }
 
 std::string MergeHistories(const FanOut::Bodies& bodies, int64_t now_ms) {
@@ -184,20 +175,20 @@ std::string MergeHistories(const FanOut::Bodies& bodies, int64_t now_ms) {
   std::vector<NodeSamples> nodes;
   for (const auto& [node, body] : bodies) nodes.push_back(ReadHistory(node, body, events));
   const auto event_json = [](const MergedEvent& one) {
-    return EventFields(one.event).Texts("reported_by", one.reported_by).Close();
+    Json json = EventFields(one.event);
+    json["reported_by"] = one.reported_by;
+    return json;
   };
   const auto node_json = [](const NodeSamples& row) {
-    JsonFields fields = JsonFields().Text("node", row.node).List("samples", row.samples, SampleJson);
-    if (!row.error.empty()) fields.Text("error", row.error);
-    return fields.Close();
+    Json fields = {{"node", row.node}, {"samples", JsonArray(row.samples, SampleJson)}};
+    if (!row.error.empty()) fields["error"] = row.error;
+    return fields;
   };
-  return JsonFields()
-      .Number("timestamp", now_ms)
-      .Number("window_ms", RecentHistory::kWindow.count())
-      .Number("sample_interval_ms", RecentHistory::kSampleInterval.count())
-      .List("events", WithoutDuplicates(std::move(events)), event_json)
-      .List("nodes", nodes, node_json)
-      .Close();
+  return Dump({{"timestamp", now_ms},
+               {"window_ms", RecentHistory::kWindow.count()},
+               {"sample_interval_ms", RecentHistory::kSampleInterval.count()},
+               {"events", JsonArray(WithoutDuplicates(std::move(events)), event_json)},
+               {"nodes", JsonArray(nodes, node_json)}});
 }
 
 }  // namespace raftly

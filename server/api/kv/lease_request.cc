@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "base/json.h"
-#include "base/json_fields.h"
+#include "base/json_writer.h"
 #include "base/parse_number.h"
 #include "server/api/access/roles.h"
 #include "server/http/router.h"
@@ -48,9 +48,8 @@ absl::StatusOr<KvRequest> ParseLeaseWrite(const HttpRequest& request) {
 
 HttpResponse RenderLease(LeaseId id, const std::optional<LeaseInfo>& lease) {
   if (!lease) return ErrorResponse(404, kNoSuchLeaseMessage);
-  JsonFields json;
-  json.Number("id", id.value).Number("ttl_ms", lease->ttl_ms).Number("remaining_ms", lease->remaining_ms);
-  return {.body = json.Texts("keys", lease->keys).Close()};
+  Json json = {{"id", id.value}, {"ttl_ms", lease->ttl_ms}, {"remaining_ms", lease->remaining_ms}};
+  return {.body = JoinObjects(Dump(json), ObjectWith("keys", JsonStrings(lease->keys)))};
 }
 
 }  // namespace raftly
