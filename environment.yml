@@ -22,7 +22,6 @@ dependencies:
   - cpp-httplib
   - gmock
   - gtest
-  - isa-l
   - libabseil
   - libgrpc
   - libprotobuf

@@ -13,5 +13,5 @@ target_link_libraries(raftly_json PUBLIC raftly_options absl::status $<BUILD_INT
 if(RAFTLY_BUILD_RAFT)
   add_library(raftly_base STATIC checksum.cc descriptor_reserve.cc flags.cc parallel.cc readable.cc)
   target_link_libraries(raftly_base PUBLIC raftly_options absl::core_headers absl::function_ref absl::status absl::statusor
-                                    PRIVATE absl::strings absl::str_format Threads::Threads PkgConfig::isal ZLIB::ZLIB)
+                                    PRIVATE absl::strings absl::str_format Threads::Threads ZLIB::ZLIB)
 endif()

@@ -1,6 +1,6 @@
 # Lists the libraries that each component of Raftly needs. Raftly's build and find_package(raftly) both read this file.
 set(raftly_core_NEEDS "")
-set(raftly_simulator_NEEDS Threads absl ZLIB isal)
+set(raftly_simulator_NEEDS Threads absl ZLIB)
 set(raftly_node_NEEDS ${raftly_simulator_NEEDS} OpenSSL Protobuf gRPC)
 set(raftly_client_NEEDS Threads absl OpenSSL httplib)
 
@@ -66,8 +66,6 @@ macro(raftly_find missing)
   foreach(library ${ARGN})
     if(TARGET "${raftly_target_of_${library}}")
       continue()
-    elseif(library STREQUAL "isal")
-      raftly_find_with_pkg_config(isal libisal)
     elseif(library STREQUAL "asio")
       raftly_find_asio()
     elseif(library STREQUAL "httplib")

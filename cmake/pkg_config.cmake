@@ -5,7 +5,6 @@ set(module_of_gRPC::grpc++ grpc++)
 set(module_of_httplib::httplib cpp-httplib)
 set(module_of_OpenSSL::Crypto libcrypto)
 set(module_of_OpenSSL::SSL openssl)
-set(module_of_PkgConfig::isal libisal)
 set(module_of_protobuf::libprotobuf protobuf)
 set(module_of_ZLIB::ZLIB zlib)
 

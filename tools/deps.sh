@@ -52,7 +52,6 @@ for group in "$@"; do
       need pkg-config pkgconf-pkg-config pkgconf pkgconf
       need gzip gzip gzip -
       need zlib1g-dev zlib-devel zlib -
-      need libisal-dev isa-l-devel isa-l isa-l
       need libssl-dev openssl-devel openssl openssl
       need libabsl-dev abseil-cpp-devel abseil-cpp abseil
       need nlohmann-json3-dev json-devel nlohmann-json nlohmann-json

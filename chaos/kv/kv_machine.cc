@@ -1,7 +1,6 @@
 #include "chaos/kv/kv_machine.h"
 
-#include <isa-l/crc64.h>
-
+#include "base/checksum.h"
 #include "raftly/sim/random.h"
 
 namespace raftly {
@@ -21,8 +20,8 @@ uint64_t KvMachine::hash() const {
     const char* const value = found.value.view().data();
     if (cached.key != key || cached.value != value || cached.version != found.version) {
       cached = {std::string(key), value, found.version};
-      // Some values are large, and ISA-L's CRC is much faster than HashOf.
-      const uint64_t crc = crc64_ecma_refl(0, reinterpret_cast<const unsigned char*>(value), found.value.size());
+      // Some values are large, and a CRC is much faster than HashOf.
+      const uint64_t crc = Checksum(found.value.view());
       cached.hash = Mix64(HashOf(key) ^ Mix64(crc ^ Mix64(found.version.value)));
     }
     hash += cached.hash;

@@ -8,34 +8,15 @@
 namespace raftly::portable {
 namespace {
 
-// CRC polynomials are stored in reflected bit order: the highest bit of a word is the coefficient of x^0.
-constexpr uint32_t kCrc32Polynomial = 0xedb88320;
-constexpr uint64_t kCrc64Polynomial = 0xc96c5795d7870f42;
+// The polynomial is stored in reflected bit order: the highest bit of a word is the coefficient of x^0.
+constexpr uint32_t kPolynomial = 0xedb88320;
 
-template <auto kPolynomial, class Word = decltype(kPolynomial)>
-constexpr Word TimesX(Word word) {
-  return (word >> 1) ^ ((word & 1) != 0 ? kPolynomial : 0);
-}
-
-template <auto kPolynomial, class Word = decltype(kPolynomial)>
-Word Crc(Word before, std::string_view data) {
-  static constexpr auto kTable = [] {
-    std::array<Word, 256> table{};
-    for (size_t byte = 0; byte < table.size(); ++byte) {
-      table[byte] = static_cast<Word>(byte);
-      for (int bit = 0; bit < 8; ++bit) table[byte] = TimesX<kPolynomial>(table[byte]);
-    }
-    return table;
-  }();
-  Word crc = ~before;
-  for (const char byte : data) crc = (crc >> 8) ^ kTable[static_cast<uint8_t>(crc ^ static_cast<uint8_t>(byte))];
-  return ~crc;
-}
+constexpr uint32_t TimesX(uint32_t word) { return (word >> 1) ^ ((word & 1) != 0 ? kPolynomial : 0); }
 
 // Multiplies two polynomials modulo the polynomial of CRC-32.
 uint32_t Multiply(uint32_t a, uint32_t b) {
   uint32_t product = 0;
-  for (uint32_t bit = 1u << 31; bit != 0; bit >>= 1, b = TimesX<kCrc32Polynomial>(b)) {
+  for (uint32_t bit = 1u << 31; bit != 0; bit >>= 1, b = TimesX(b)) {
     if ((a & bit) != 0) product ^= b;
   }
   return product;
@@ -76,9 +57,19 @@ void AddBlock(std::array<uint32_t, 8>& hash, std::string_view block) {
 
 }  // namespace
 
-uint32_t Crc32(uint32_t before, std::string_view data) { return Crc<kCrc32Polynomial>(before, data); }
-
-uint64_t Crc64(uint64_t before, std::string_view data) { return Crc<kCrc64Polynomial>(before, data); }
+uint32_t Crc32(uint32_t before, std::string_view data) {
+  static constexpr auto kTable = [] {
+    std::array<uint32_t, 256> table{};
+    for (size_t byte = 0; byte < table.size(); ++byte) {
+      table[byte] = static_cast<uint32_t>(byte);
+      for (int bit = 0; bit < 8; ++bit) table[byte] = TimesX(table[byte]);
+    }
+    return table;
+  }();
+  uint32_t crc = ~before;
+  for (const char byte : data) crc = (crc >> 8) ^ kTable[static_cast<uint8_t>(crc ^ static_cast<uint8_t>(byte))];
+  return ~crc;
+}
 
 // CRCs are polynomials. If B has n bytes, then crc(A followed by B) = crc(A) * x^(8n) + crc(B), modulo the CRC
 // polynomial. The loop computes the power by repeated squaring.

@@ -1,4 +1,4 @@
-// Portable hash functions for the WebAssembly module. They return the same values as the functions of ISA-L, zlib and
+// Portable hash functions for the WebAssembly module. They return the same values as the functions of zlib and
 // OpenSSL that the native programs use. Debian does not build those libraries for WebAssembly.
 #pragma once
 
@@ -12,8 +12,6 @@ namespace raftly::portable {
 uint32_t Crc32(uint32_t before, std::string_view data);
 // Returns the CRC-32 of two concatenated strings, given the CRC of each string and the length of the second string.
 uint32_t CombineCrc32(uint32_t first, uint32_t second, uint64_t second_bytes);
-// Returns xz's CRC-64 of `data`. To continue a checksum, pass the CRC of the preceding bytes as `before`.
-uint64_t Crc64(uint64_t before, std::string_view data);
 // Returns the SHA-256 hash of `data` (FIPS 180-4) as eight words, the most significant word first.
 std::array<uint32_t, 8> Sha256(std::string_view data);
 

@@ -2,7 +2,6 @@
 #include "lab/engine/hashes.h"
 
 #include <gtest/gtest.h>
-#include <isa-l/crc64.h>
 
 #include "base/checksum.h"
 #include "raftly/sim/random.h"
@@ -23,13 +22,6 @@ TEST(PortableHashes, Crc32EqualsTheChecksumOfTheLog) {
   for (const std::string& text : StringsOfEveryLength()) {
     EXPECT_EQ(portable::Crc32(7, text), Checksum(text, 7)) << text.size();
     EXPECT_EQ(portable::CombineCrc32(7, Checksum(text), text.size()), CombinedChecksum(7, Checksum(text), text.size()));
-  }
-}
-
-TEST(PortableHashes, Crc64EqualsThatOfIsaL) {
-  for (const std::string& text : StringsOfEveryLength()) {
-    const auto* bytes = reinterpret_cast<const unsigned char*>(text.data());
-    EXPECT_EQ(portable::Crc64(7, text), crc64_ecma_refl(7, bytes, text.size())) << text.size();
   }
 }
 

@@ -9,7 +9,7 @@ cd "$(dirname "$0")/../.."
 
 jobs=$1 root=$PWD/build/arm64-root
 shift
-libraries=(zlib1g-dev libisal-dev libmimalloc-dev libabsl-dev libgrpc++-dev libprotobuf-dev libssl-dev
+libraries=(zlib1g-dev libmimalloc-dev libabsl-dev libgrpc++-dev libprotobuf-dev libssl-dev
            libasio-dev nlohmann-json3-dev libcpp-httplib-dev prometheus-cpp-dev libstdc++6)
 
 # Runs a command, and shows its output only if it fails.

@@ -15,7 +15,7 @@ import raftly
 
 BUILD = program("raftly-server").parents[1]
 CLIENT_LIBRARIES = {"absl", "OpenSSL", "PkgConfig"}
-SIMULATOR_LIBRARIES = {"absl", "PkgConfig", "ZLIB"}
+SIMULATOR_LIBRARIES = {"absl", "ZLIB"}
 COUNTER_LIBRARIES = CLIENT_LIBRARIES | {"gRPC", "Protobuf", "ZLIB"}
 ALL_LIBRARIES = COUNTER_LIBRARIES | {"asio", "mimalloc", "nlohmann_json", "prometheus-cpp"}
 

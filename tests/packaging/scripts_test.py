@@ -65,7 +65,7 @@ class DependenciesTest(FakeSystemTest):
         self.add("brew", 'if [ "$1" = --prefix ]; then pwd; else echo brew "$@"; shift; cd opt; mkdir "$@"; fi')
         for formula in ("cmake", "ninja", "pkgconf", "openssl"):
             (self.root / "opt" / formula).mkdir(parents=True)
-        self.assertIn("\nbrew install isa-l abseil nlohmann-json asio\n", self.call("deps.sh build python").stdout)
+        self.assertIn("\nbrew install abseil nlohmann-json asio\n", self.call("deps.sh build python").stdout)
         again = self.call("deps.sh build")
         self.assertEqual((again.returncode, again.stdout), (0, ""))
 

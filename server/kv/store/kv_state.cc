@@ -1,6 +1,6 @@
 #include "server/kv/store/kv_state.h"
 
-#include <isa-l/crc64.h>
+#include "base/checksum.h"
 
 namespace raftly {
 namespace {
@@ -8,15 +8,12 @@ namespace {
 constexpr size_t kSizeFieldBytes = sizeof(uint32_t);
 
 // Hashes one item of the store's state. The item's bytes are `head` followed by `tail`.
-// The hash starts as a CRC-64, which is fast and detects any single flipped bit. But the hashes of all items are added
+// The hash starts as a CRC-32, which is fast and detects any single flipped bit. But the hashes of all items are added
 // up, and changes to two plain CRCs could cancel out in the sum. So the CRC is scrambled with SplitMix64's finalizer.
 uint64_t HashItem(std::string_view head, std::string_view tail = {}) {
   // `tail` may be a stored value that is not in the CPU's cache. Prefetch it while `head` is being hashed.
   for (size_t offset = 0; offset < tail.size() && offset < 256; offset += 64) __builtin_prefetch(tail.data() + offset);
-  uint64_t hash = 0;
-  for (const std::string_view part : {head, tail}) {
-    if (!part.empty()) hash = crc64_ecma_refl(hash, reinterpret_cast<const unsigned char*>(part.data()), part.size());
-  }
+  uint64_t hash = Checksum(tail, Checksum(head));
   hash = (hash ^ (hash >> 30)) * 0xbf58476d1ce4e5b9;
   hash = (hash ^ (hash >> 27)) * 0x94d049bb133111eb;
   return hash ^ (hash >> 31);
