@@ -26,6 +26,9 @@ absl::Status CheckMembers(const NodeOptions& options) {
     if (const absl::Status status = CheckNodeId(id); !status.ok())
       return WrongOption("members", absl::StrCat("\"", id, "\": ", status.message()));
   }
+  const absl::StatusOr<Address> own = ParseAddress(options.members.at(options.id));
+  if (options.transport == nullptr && own.ok() && !own->host.empty() && IsWildcardHost(own->host))
+    return WrongOption("members", ToString(*own) + " is a wildcard address, which belongs in listen_address");
   const absl::Status usable = CheckFirstMembers(MembersOf(options), AddressFormOf(options));
   return usable.ok() ? usable : WrongOption("members", std::string(usable.message()));
 }

@@ -24,7 +24,7 @@ ApplyWatchdog::Verdict ApplyWatchdog::Check(Time now, Index applied, const RaftC
   const bool had_problem = stalled_ || lags_;
   CheckProgress(now, applied, core, verdict);
   UpdateGoal(applied, core);
-  delayed_by_export_ |= exports /*OFF3*/;
+  delayed_by_export_ |= exports;
   if (had_problem && !stalled_ && !lags_) verdict.events.push_back(ApplyResumed{applied});
   if (now < next_comparison_) return verdict;
   next_comparison_ = now + kComparisonInterval;

@@ -1320,7 +1320,7 @@ void RaftNode::Impl::StoreChunk(SnapshotChunk chunk) {
     stored->call = call;
     self->Enqueue(Input(*std::move(stored)));
   };
-  if (!core_->snapshot().index && snapshots_->MayLoadDirectly() /*OFF8*/)
+  if (!core_->snapshot().index && snapshots_->MayLoadDirectly())
     return snapshots_->LoadDirectly(std::move(chunk.request), identity_.cluster_id(), on_stored);
   snapshots_->Store(std::move(chunk.request), identity_.cluster_id(), Snapshots::EagerLoad::kEnabled, on_stored);
 }

@@ -98,6 +98,19 @@ void SnapshotDriver::BeginSnapshot(bool with_state, bool required, std::vector<S
 }
 
 // Reports a new, durable snapshot to the core, which then decides how much of the log is compacted.
+// Returns how much of the log this node keeps for peers that are behind.
+uint64_t SnapshotDriver::LogBytesForPeers(uint64_t free_bytes) const {
+  // A peer stores no entries while it loads a snapshot directly, and may have no room for a second snapshot afterwards.
+  constexpr uint64_t kBytesDuringLoad = uint64_t{256} << 20;
+  uint64_t bytes = MaxRetainedLogBytes(policy_, state_bytes_);
+  for (const auto& [peer, progress] : parts_.core.progress()) {
+    if (progress.snapshot_transfer() && progress.snapshot_transfer()->is_loading())
+      bytes = std::max(bytes, kBytesDuringLoad);
+  }
+  // A full disk stops a state on disk, so peers may hold no more than remains free.
+  return std::min(bytes, std::max(policy_.keep_bytes, free_bytes));
+}
+
 void SnapshotDriver::OnSnapshotTaken(const Snapshots::Info& info) {
   LogSizes& log_sizes = parts_.log_sizes;
   if (!schedule_.has_required()) parts_.integrity.OnFilesReplaced();
@@ -107,9 +120,7 @@ void SnapshotDriver::OnSnapshotTaken(const Snapshots::Info& info) {
   // Compact the log only if automatic snapshots are enabled.
   if (policy_.log_bytes > 0) {
     taken.log_through = log_sizes.CompactionPoint(policy_.keep_bytes);
-    // A full disk stops a state on disk, so a slow peer may hold no more of the log than remains free.
-    const uint64_t affordable = std::max(policy_.keep_bytes, info.free_bytes);
-    taken.retention_limit = log_sizes.CompactionPoint(std::min(MaxRetainedLogBytes(policy_, state_bytes_), affordable));
+    taken.retention_limit = log_sizes.CompactionPoint(LogBytesForPeers(info.free_bytes));
     log_sizes.ForgetBefore(taken.retention_limit);
   }
   if (const std::optional<Index> through = parts_.integrity.TakeSegmentsCoveredBy(info.last_included.index)) {
@@ -254,6 +265,8 @@ void SnapshotDriver::ReadChunk(const NodeId& peer, const InstallSnapshotRequest&
           data.ok() ? done(SnapshotStream::Chunk{*std::move(data), size}) : done(data.status());
         });
   }
+  // The stream is closed while the peer loads the snapshot, but the leader keeps asking whether it has finished.
+  if (bytes == 0 && chunk.offset == chunk.size) return done(SnapshotStream::Chunk{{}, chunk.size});
   const Progress::SnapshotTransfer* transfer = TransferOfStream();
   if (transfer == nullptr || transfer->stream != chunk.stream) return done(absl::AbortedError("the stream has ended"));
   peer_stream_->stream->Read(chunk.offset, bytes, /*keep_from=*/transfer->offset, std::move(done));

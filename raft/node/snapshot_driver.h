@@ -87,6 +87,7 @@ class SnapshotDriver : public std::enable_shared_from_this<SnapshotDriver> {
   void MaybeTakeSnapshot(bool idle);
   void RequireSnapshotForPeers();
   void BeginSnapshot(bool with_state, bool required, std::vector<SnapshotSchedule::Callback> requests);
+  uint64_t LogBytesForPeers(uint64_t free_bytes) const;
   void OnSnapshotTaken(const Snapshots::Info& info);
   bool KeepsFullSnapshot();
   void KeepFullSnapshot();

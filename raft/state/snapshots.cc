@@ -198,7 +198,7 @@ void Snapshots::ReadSlice(const std::shared_ptr<SnapshotJob>& job) {
 
 absl::Status Snapshots::VerifyState(const StateExporter& exporter) {
   absl::Status status = exporter.Verify();
-  if (absl::IsUnavailable(status) /*OFF6*/) return status;
+  if (absl::IsUnavailable(status)) return status;
   if (!status.ok() && !absl::IsDataLoss(status) && !absl::IsAborted(status)) {
     applier_->Fail(status);
     return status;

@@ -9,7 +9,7 @@
 namespace raftly {
 
 bool StreamTurns::ComesFirst(const NodeId& peer, const Configuration& members) const {
-  return members.IsVoter(peer) && !failed_.contains(peer) /*OFF5*/;
+  return members.IsVoter(peer) && !failed_.contains(peer);
 }
 
 std::optional<NodeId> StreamTurns::Next(const std::set<NodeId>& waiting, const Configuration& members, Time now) {
@@ -46,17 +46,17 @@ StreamLimits::StreamLimits(const SnapshotPolicy& policy, const std::optional<Spa
   if (!disk || policy.free_margin_bytes == 0) return;
   free_at_begin_ = disk->free_bytes;
   // The stream itself needs no space, so even a nearly full disk can send one.
-  margin_ = std::min(FreeMargin(*disk, policy.free_margin_bytes), free_at_begin_ / 2); /*OFF2*/
+  margin_ = std::min(FreeMargin(*disk, policy.free_margin_bytes), free_at_begin_ / 2);
 }
 
 absl::Status StreamLimits::Check(const std::optional<SpaceInfo>& disk, uint64_t own_bytes, Duration unread_for) const {
-  if (unread_for >= timeout_ /*OFF4*/)
+  if (unread_for >= timeout_)
     return absl::DeadlineExceededError(
         absl::StrCat("nobody has read the snapshot for ", timeout_ / std::chrono::seconds(1), " s"));
   if (!disk) return absl::OkStatus();
   // The Sync after the stream may need as much again, to move a journal into the database.
   const uint64_t cost = free_at_begin_ - std::min(free_at_begin_, disk->free_bytes + own_bytes);
-  if (disk->free_bytes >= margin_ + cost /*OFF1*/) return absl::OkStatus();
+  if (disk->free_bytes >= margin_ + cost) return absl::OkStatus();
   return absl::ResourceExhaustedError(absl::StrCat("the sender has only ", disk->free_bytes,
                                                    " free bytes, after writes during the snapshot have taken ", cost,
                                                    "; enlarge its disk, write less, or speed up the receiver"));

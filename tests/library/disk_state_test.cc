@@ -2,8 +2,11 @@
 #include <filesystem>
 #include <fstream>
 
+#include "raft/env/posix_files.h"
+#include "raft/machine/file_storage.h"
 #include "tests/cluster/support/small_disk.h"
 #include "tests/library/cluster.h"
+#include "tests/support/disk_counter.h"
 
 namespace raftly::test {
 namespace {
@@ -120,13 +123,36 @@ TEST_F(DiskState, BackupFailsBeforeItFillsADisk) {
   std::filesystem::create_directory_symlink(disk.path() + "/a", Path("a"));
   StartCluster({"a"});
   Write("x");
-  EXPECT_TRUE(Fails(node("a").Backup(Path("backup"), kTimeout), Code::kResourceExhausted, "free bytes"));
-  EXPECT_TRUE(Eventually([&] { return Log("a").find("free bytes") != std::string::npos; }));
+  EXPECT_EQ(node("a").Backup(Path("backup"), kTimeout), absl::OkStatus()) << "a stream needs no space on the sender";
   Write("y");
   Stop("a");
   StartCluster({"b"});
   EXPECT_TRUE(Fails(node("b").Backup(disk.path() + "/backup", kTimeout), Code::kResourceExhausted, "free bytes"));
   EXPECT_FALSE(std::filesystem::exists(disk.path() + "/backup"));
+}
+
+TEST_F(DiskState, BackupOnTheSameDiskDoesNotCountAgainstItsOwnBudget) {
+  struct Large : DiskCounter {
+    absl::StatusOr<Exporter> Save() override {
+      return Exporter([mebibytes = 30](size_t, std::string& out) mutable -> absl::StatusOr<bool> {
+        out.append(1 << 20, 'x');
+        return --mebibytes > 0;
+      });
+    }
+  } machine;
+  const SmallDisk disk("64m");
+  if (!disk.ok()) GTEST_SKIP() << "this process may not mount a file system";
+  options("a").directory = disk.path() + "/a";
+  EXPECT_EQ(Node::Start(options("a"), machine).value()->Backup(disk.path() + "/backup", kTimeout), absl::OkStatus());
+}
+
+TEST_F(DiskState, StorageForgetsAFileThatTheDatabaseHasDeleted) {
+  std::filesystem::create_directory(Path("state"));
+  const auto storage = NewFileStorage(NewPosixFileSystem(), Path("state"), Path("state"));
+  ASSERT_EQ(storage->Write("table", 0, "old"), absl::OkStatus());
+  std::filesystem::remove(Path("state/table"));
+  ASSERT_EQ(storage->Write("table", 0, "new"), absl::OkStatus());
+  EXPECT_EQ(ReadFile(Path("state/table")), "new");
 }
 
 TEST_F(DiskState, BackupThatIsDamagedWhileItIsWrittenReplacesNothing) {

@@ -322,7 +322,7 @@ std::string FailureName(const ::testing::TestParamInfo<Failure>& info) {
 
 INSTANTIATE_TEST_SUITE_P(, FailingMachine, ::testing::ValuesIn(AllFailures()), FailureName);
 
-TEST_P(FailingMachine, StopsTheNodeAndLosesNothing) {
+TEST_P(FailingMachine, StopsTheNodeOrTheExportAndLosesNothing) {
   kind_ = GetParam().kind;
   const std::string method = GetParam().method, cause = "planted in " + method;
   StartCluster({"a"});
@@ -336,6 +336,10 @@ TEST_P(FailingMachine, StopsTheNodeAndLosesNothing) {
     EXPECT_TRUE(Fails(node("a").Propose("x", {.timeout = kTimeout}), Code::kDeadlineExceeded, "unknown"));
     written_ += "x;";
     ExpectStoppedAndLogged("a", cause);
+  } else if (kind_ == Kind::kDisk && method != "Sync") {
+    EXPECT_TRUE(Fails(node("a").Backup(Path("backup"), kTimeout), Code::kUnavailable, cause));
+    EXPECT_EQ(ReadFile(Path("backup")), "");
+    WriteUntilCompacted("a");
   } else {
     EXPECT_FALSE(node("a").Backup(Path("backup"), kTimeout).ok());
     ExpectStoppedAndLogged("a", cause);

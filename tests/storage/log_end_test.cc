@@ -311,6 +311,20 @@ TEST_F(BatchCopyTest, IntactBatchIsNotWrittenAgain) {
   EXPECT_EQ(files_.writes, writes + 2) << "only the two records of raft.end are written";
 }
 
+TEST_F(BatchCopyTest, BatchInTheSameLargeSectorAsTheHeaderHasNoCopy) {
+  options_.sector_bytes = WalOptions().sector_bytes;
+  WriteAndCrash(3);
+  EXPECT_FALSE(LastBatchHasACopy());
+}
+
+TEST_F(BatchCopyTest, CopyDoesNotHideAnUnreadableLastSector) {
+  WriteAndCrash(4);
+  ASSERT_TRUE(LastBatchHasACopy());
+  files_.unreadable[kLog] = files_.Contents(kLog).rfind("xxx");
+  const absl::Status status = TryOpen(files_, options_);
+  EXPECT_TRUE(absl::IsDataLoss(status) && status.ToString().find("cannot read its end") != std::string::npos) << status;
+}
+
 TEST_F(BatchCopyTest, SyncFailsIfAnyOfItsStepsFails) {
   for (int steps = 0; steps < 4; ++steps) {
     files_ = FaultyFiles();

@@ -41,6 +41,7 @@ inline WalOptions Small() {
 // Like Small(), but with the file raft.end, as a node uses it.
 inline WalOptions WithEnd() {
   WalOptions options = Small();
+  options.sector_bytes = 512;
   options.record_log_end = ProtectionsUnderTest().record_log_end;
   options.batch_copy = ProtectionsUnderTest().batch_copy;
   return options;

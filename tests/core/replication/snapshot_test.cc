@@ -439,7 +439,7 @@ TEST(LoadSnapshot, ALeaderDoesNotLoadASnapshotWithEntriesThatItsLogLacks) {
   EXPECT_TRUE(a.loads.empty());
   EXPECT_EQ(a.log(), "1:1 1:2 2:3");
   const auto answer = AnswerIn(a.outbox);
-  EXPECT_EQ(answer ? Text(answer->reply) : "none", "stored up to 100, term 2");
+  EXPECT_EQ(answer ? Text(answer->reply) : "none", "stored up to 0, term 2");
 }
 
 TEST(LoadSnapshot, ADeposedLeaderLearnsTheNewTerm) {

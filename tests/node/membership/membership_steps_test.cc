@@ -96,7 +96,7 @@ TEST(ReplaceMember, ARequestToJoinFromTheReplacementKeepsTheReplacement) {
   d.incarnation = "z";
   const auto asked = AddMember(*members, "d", d, false);
   ASSERT_EQ(Error(asked), "none");
-  EXPECT_EQ(asked->nodes.at("d").incarnation, "z");
+  EXPECT_EQ(*asked, *members) << "the leader learns the incarnation at the stored address";
   EXPECT_EQ(asked->nodes.at("d").replaces, "c");
   EXPECT_TRUE(asked->nodes.at("d").promote);
 }
