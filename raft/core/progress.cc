@@ -300,7 +300,9 @@ bool Progress::ChunkAnswered(Time now, const PendingCall& call, const InstallSna
     snapshot_->next_offset = std::max(snapshot_->next_offset, offset);
     probing_ = false;
   } else if (call.id > last_discarded_) {
-    snapshot_->offset = offset;
+    // A stream cannot go back. A receiver loses all bytes or none, so a smaller offset is from a reply that was
+    // overtaken.
+    snapshot_->offset = snapshot_->stream != 0 && offset != 0 ? std::max(snapshot_->offset, offset) : offset;
     DiscardInFlight();
   }
   // A snapshot transfer makes progress only when it gets further into the file than ever before. If resent chunks

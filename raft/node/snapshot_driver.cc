@@ -265,8 +265,6 @@ void SnapshotDriver::ReadChunk(const NodeId& peer, const InstallSnapshotRequest&
           data.ok() ? done(SnapshotStream::Chunk{*std::move(data), size}) : done(data.status());
         });
   }
-  // The stream is closed while the peer loads the snapshot, but the leader keeps asking whether it has finished.
-  if (bytes == 0 && chunk.offset == chunk.size) return done(SnapshotStream::Chunk{{}, chunk.size});
   const Progress::SnapshotTransfer* transfer = TransferOfStream();
   if (transfer == nullptr || transfer->stream != chunk.stream) return done(absl::AbortedError("the stream has ended"));
   peer_stream_->stream->Read(chunk.offset, bytes, /*keep_from=*/transfer->offset, std::move(done));

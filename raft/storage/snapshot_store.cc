@@ -38,6 +38,13 @@ std::optional<Index> IndexOf(std::string_view name) {
   return Index{index};
 }
 
+// The file may become the reserve again. If it kept an unreadable block, every later snapshot would fail there too.
+absl::Status WriteOrRelease(File& file, uint64_t offset, std::string_view data) {
+  absl::Status status = file.WriteAt(offset, data);
+  if (!status.ok() && !absl::IsResourceExhausted(status)) file.Truncate(0).IgnoreError();
+  return status;
+}
+
 }  // namespace
 
 uint64_t FreeMargin(const SpaceInfo& disk, uint64_t min_margin) {
@@ -319,7 +326,7 @@ absl::Status SnapshotStore::Writer::WriteBlock(std::string_view data) {
 }
 
 absl::Status SnapshotStore::Writer::Flush() {
-  absl::Status status = file_->WriteAt(written_, buffer_);
+  absl::Status status = WriteOrRelease(*file_, written_, buffer_);
   written_ += buffer_.size();
   buffer_.clear();
   if (!status.ok() || written_ < synced_ + kSyncEvery || !store_.sync_) return status;
@@ -367,7 +374,7 @@ absl::Status SnapshotStore::Receiver::Append(uint64_t offset, std::string_view b
   // Call Reserve() first to detect a full disk. An error from WriteAt() would not tell us whether the disk is full or
   // broken.
   if (status_.ok()) status_ = file_->Reserve(offset_, offset_ + bytes.size());
-  if (status_.ok()) status_ = file_->WriteAt(offset_, bytes);
+  if (status_.ok()) status_ = WriteOrRelease(*file_, offset_, bytes);
   if (status_.ok()) offset_ += bytes.size();
   if (status_.ok() && offset_ >= sync_started_to_ + kBeginSyncEvery) {
     file_->RangeSync(sync_started_to_, offset_);

@@ -6,6 +6,7 @@
 #include "chaos/sim/sim_cluster.h"
 #include "chaos/sim/simulation.h"
 #include "chaos/sim/stream_run.h"
+#include "raft/storage/snapshot_store.h"
 #include "tests/support/disk_counter.h"
 
 namespace raftly {
@@ -220,6 +221,20 @@ TEST_F(LatePeers, SnapshotThatFillsTheDiskIsFound) {
   cluster_->LimitSpaceForCopies(late_[0], kNoRoomForACopy);
   StartLatePeersAndWrite();
   EXPECT_THAT(checker_.violation(), HasSubstr("no space for the state machine"));
+}
+
+TEST(SnapshotReserve, UnreadableSectorFailsOnlyOneSnapshot) {
+  SimDisk disk({}, 1);
+  ASSERT_EQ(disk.CreateDirectory("d"), absl::OkStatus());
+  SnapshotStore store(disk, "d", /*sync=*/true, /*reserve_bytes=*/4000);
+  ASSERT_EQ(store.Open(), absl::OkStatus());
+  const std::function<absl::Status()> receive = [&] { return store.Receive(Index{9}).value()->Append(0, "R"); };
+  const std::function<absl::Status()> take = [&] { return store.DropState({.last_included = {Term{1}, Index{9}}}); };
+  for (const auto& attempt : {receive, take}) {
+    disk.Inflict(SimDisk::Damage::kUnreadableSector, "d/snapshot.reserve", 0);
+    EXPECT_FALSE(attempt().ok());
+    EXPECT_EQ(attempt(), absl::OkStatus());
+  }
 }
 
 using Reader = StreamPlan::Reader;
