@@ -72,6 +72,7 @@ case ${1:-} in
     needs_node
     fresh_dist=$(mktemp -d)
     trap 'rm -rf "$fresh_dist"' EXIT
+    npm run --silent types
     npx --no-install tsc --noEmit
     npx --no-install tsc --noEmit -p e2e
     npx --no-install prettier --log-level warn --check . || { echo 'web.sh check: run tools/web.sh format' >&2; exit 1; }

@@ -1096,14 +1096,7 @@ paths:
           content:
             text/event-stream:
               schema: { type: string }
-              x-event-schema:
-                type: object
-                required: [op, key, version]
-                properties:
-                  op: { type: string, enum: [put, delete] }
-                  key: { type: string }
-                  value: { type: string, description: only for put }
-                  version: { type: integer, format: int64, description: index of the log entry }
+              x-event-schema: { $ref: '#/components/schemas/KeyChange' }
         '400': { $ref: '#/components/responses/BadRequest' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
@@ -1917,6 +1910,14 @@ components:
         key: { type: string }
         value: { type: string }
         lease: { type: integer, format: int64, description: present if the key is attached to a lease }
+    KeyChange:
+      type: object
+      required: [op, key, version]
+      properties:
+        op: { type: string, enum: [put, delete] }
+        key: { type: string }
+        value: { type: string, description: only for put }
+        version: { type: integer, format: int64, description: index of the log entry }
     Status:
       type: object
       additionalProperties: false
@@ -2298,7 +2299,9 @@ components:
         reachable: { type: boolean, description: 'the member has recently sent its report to `assessed_by`' }
         acknowledging: { type: boolean, description: 'the member is the leader, or answers the leader''s messages' }
         available: { type: boolean, description: 'the member can store a new entry without delay' }
-        lag: { oneOf: [{ type: integer }, { const: null }], description: committed entries that the member lacks }
+        lag:
+          description: committed entries that the member lacks; null if unknown
+          oneOf: [{ type: integer }, { type: 'null' }]
         version: { type: string, description: 'empty if unknown' }
     ClientActivity:
       type: object

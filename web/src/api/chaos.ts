@@ -1,5 +1,5 @@
 import { request, RequestError } from "@/api/request";
-import type { ChaosResult, HealResult } from "@/api/types";
+import type { ResponseOf, Schemas } from "@/api/types";
 
 // A fault that delays or loses messages between nodes.
 export type Fault =
@@ -13,7 +13,7 @@ export type Fault =
 export async function injectFault(fault: Fault, for_ms: number, signal?: AbortSignal): Promise<string[]> {
   const { kind, ...fields } = fault;
   const body = { ...fields, for_ms };
-  const { data } = await request<ChaosResult>("POST", `/api/cluster/chaos/${kind}`, { body, signal });
+  const { data } = await request<Schemas["Installed"]>("POST", `/api/cluster/chaos/${kind}`, { body, signal });
   const failed = data.results.filter((row) => row.error);
   if (failed.length > 0 && failed.length === data.results.length) {
     throw new RequestError(`no node installed the fault: ${failed[0]?.error}`, 0);
@@ -23,6 +23,6 @@ export async function injectFault(fault: Fault, for_ms: number, signal?: AbortSi
 
 // Removes all faults. Returns "ok" or an error message for each node.
 export async function healAll(): Promise<Record<string, string>> {
-  const { data } = await request<HealResult>("POST", "/api/cluster/chaos/heal");
+  const { data } = await request<ResponseOf<"healAll">>("POST", "/api/cluster/chaos/heal");
   return data.healed;
 }

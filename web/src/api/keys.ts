@@ -1,4 +1,5 @@
 import { request, RequestError, type ApiResponse } from "@/api/request";
+import type { ResponseOf } from "@/api/types";
 
 export type Consistency = "linearizable" | "stale";
 
@@ -22,7 +23,7 @@ export async function getKey(
   key: string,
   consistency: Consistency = "linearizable",
   signal?: AbortSignal,
-): Promise<ApiResponse<{ key: string; value: string; lease?: number }>> {
+): Promise<ApiResponse<ResponseOf<"getKey">>> {
   const query = consistency === "stale" ? "?consistency=stale" : "";
   return request("GET", pathOf(key) + query, { signal });
 }
@@ -31,21 +32,9 @@ export async function deleteKey(key: string, signal?: AbortSignal): Promise<ApiR
   return request("DELETE", pathOf(key), { signal });
 }
 
-export interface KeyEntry {
-  key: string;
-  value: string;
-  // Log index of the latest change to the key.
-  version: number;
-}
-
-// The response to GET /keys: one page of the list of keys, in byte order.
-export interface KeyPage {
-  keys: KeyEntry[];
-  // The next page begins after this key; null if there are no more keys.
-  next: string | null;
-  // The log index at which the server read `keys`. They reflect all writes up to this index.
-  index: number;
-}
+// The server omits values only on request, and `listKeys` never asks for that.
+export type KeyEntry = Required<ResponseOf<"listKeys">["keys"][number]>;
+export type KeyPage = Omit<ResponseOf<"listKeys">, "keys"> & { keys: KeyEntry[] };
 
 export async function listKeys(
   { prefix, after, limit }: { prefix: string; after: string | null; limit: number },

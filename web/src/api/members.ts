@@ -1,13 +1,7 @@
 import { request } from "@/api/request";
-import type { Members } from "@/api/types";
+import type { Members, RequestOf, ResponseOf } from "@/api/types";
 
-export interface NewMember {
-  id: string;
-  grpc: string;
-  http: string;
-  // Whether the node is added as a permanent learner, which serves reads but never votes.
-  learner?: boolean;
-}
+export type NewMember = RequestOf<"addMember">;
 
 const BASE = "/api/cluster/members";
 const pathOf = (id: string) => `${BASE}/${encodeURIComponent(id)}`;
@@ -16,7 +10,7 @@ export function addMember(node: NewMember) {
   return request<Members>("POST", BASE, { body: node });
 }
 
-export function replaceMember(old: string, node: NewMember) {
+export function replaceMember(old: string, node: RequestOf<"replaceMember">) {
   return request<Members>("POST", `${pathOf(old)}/replace`, { body: node });
 }
 
@@ -29,5 +23,5 @@ export function promoteMember(id: string) {
 }
 
 export function transferLeadership(id: string) {
-  return request<{ leader_id: string; took_ms: number }>("POST", "/api/cluster/leader", { body: { id } });
+  return request<ResponseOf<"transferLeadership">>("POST", "/api/cluster/leader", { body: { id } });
 }

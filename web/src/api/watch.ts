@@ -4,14 +4,9 @@
 // which means that changes were missed and the page must list the keys again.
 import { PATH_PREFIX } from "@/api/pathPrefix";
 import { DASHBOARD_HEADER, toRequestError } from "@/api/request";
+import type { Schemas } from "@/api/types";
 
-export interface KeyChange {
-  op: "put" | "delete";
-  key: string;
-  // The new value; absent if the key was deleted.
-  value?: string;
-  version: number;
-}
+export type KeyChange = Schemas["KeyChange"];
 
 // Why a watch ended. After "broken" (the connection failed, or the node is cut off or stopping), the caller can resume
 // from the last event. After "lost" (changes were missed), the caller must list the keys again.

@@ -3,6 +3,7 @@
 // overwrite a change that the user has not seen.
 import { getKey, pathOf } from "@/api/keys";
 import { getErrorMessage, request, RequestError, type ApiResponse } from "@/api/request";
+import type { ResponseOf } from "@/api/types";
 
 // A write to one key. A put or delete succeeds only if the key has `expectedVersion` (0 if the key must not exist).
 export type Write =
@@ -12,7 +13,7 @@ export type Write =
 
 // `value` is the result of an "add"; other writes have none. It can also be missing when an "add" is retried, because
 // the server does not keep the first attempt's result forever.
-type WriteResponse = ApiResponse<{ value?: string } | undefined>;
+type WriteResponse = ApiResponse<ResponseOf<"changeKey"> | undefined>;
 
 // Delays between the attempts to send a write.
 const RETRY_DELAYS_MS = [250, 500, 1_000, 2_000];
@@ -23,7 +24,7 @@ export async function newIdempotencyKey(): Promise<string> {
   // crypto.randomUUID cannot be used, because it exists only over TLS or on localhost.
   const random = [...crypto.getRandomValues(new Uint8Array(16))].map((byte) => byte.toString(16).padStart(2, "0"));
   try {
-    const { data } = await request<{ index: number }>("GET", "/api/index");
+    const { data } = await request<ResponseOf<"getIndex">>("GET", "/api/index");
     return `${random.join("")}@index=${data.index}`;
   } catch (error) {
     // The write has not been sent, so throw a plain Error. A RequestError could suggest that it may have taken effect.

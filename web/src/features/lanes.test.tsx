@@ -42,7 +42,7 @@ it("shows the fault, both leaders and the old one's return, but no candidate tha
 it("shows a new leader as soon as it is announced, and its term only once that is reported", () => {
   report(cluster(), 0, 1);
   const data = { from: "node1", to: "node2" };
-  store.dispatch({ type: "frame", frame: { type: "leader_change", timestamp: 0, data }, at: at(2) });
+  store.dispatch({ type: "frame", frame: { type: "leader_change", timestamp: 0, node_id: data.to, data }, at: at(2) });
   showChaos();
   expect(lane("node2")?.slice(1)).toEqual(["Leader from 0:02 to 0:02"]);
   act(() => report(REPLACED, 3, 4));

@@ -17,13 +17,16 @@ export function node(id: string, change: Partial<ClusterNode> = {}): ClusterNode
     leader_id: "node1",
     commit_index: 10,
     last_applied: 10,
+    first_index: 0,
+    snapshot_index: 0,
+    log_bytes: 0,
     reachable: true,
     ...change,
   };
 }
 
 export function down(id: string): ClusterNode {
-  return { id, state: "Down", term: 0, leader_id: "", commit_index: 0, last_applied: 0, reachable: false };
+  return node(id, { state: "Down", term: 0, leader_id: "", commit_index: 0, last_applied: 0, reachable: false });
 }
 
 // Returns a cluster whose leader is node1, unless `changes` says otherwise.
@@ -91,6 +94,7 @@ export function health(
     state: "healthy",
     summary: "All is well.",
     assessed_by: "node1",
+    cluster_id: "",
     timestamp: 1_000,
     leader_id: "node1",
     term: 3,
