@@ -75,11 +75,10 @@ services:
 
   prometheus:
     <<: *monitoring
-    image: prom/prometheus:v3.5.0
+    image: prom/prometheus:v3.13.7
     command:
       - --config.file=/etc/prometheus/prometheus.yml
       - --storage.tsdb.path=/prometheus
-      - --storage.tsdb.retention.time=15d
     ports: ["${RAFTLY_BIND:-127.0.0.1}:9090:9090"]
     volumes:
       - ./prometheus/prometheus.yml:/etc/prometheus/prometheus.yml:ro
@@ -88,7 +87,7 @@ services:
 
   grafana:
     <<: *monitoring
-    image: grafana/grafana:12.1.1
+    image: grafana/grafana:12.4.11
     environment:
       GF_SECURITY_ADMIN_USER: admin
       GF_SECURITY_ADMIN_PASSWORD: ${GRAFANA_PASSWORD:-admin}

@@ -40,7 +40,7 @@ jobs:
       options: --privileged --init --cgroupns=host
     steps:
       - run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates git make
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # the rolling upgrade builds the last release
           persist-credentials: false
@@ -49,18 +49,18 @@ jobs:
         with:
           name: ${{ matrix.steps }}
       - if: contains(matrix.steps, 'newest')
-        uses: mamba-org/setup-micromamba@v2
+        uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - if: contains(matrix.steps, 'libraries')
-        uses: actions/setup-go@v5
+        uses: actions/setup-go@v7
         with:
           go-version-file: examples/adapters/go/go.mod
           cache: false
       - run: make release-check STEPS='${{ matrix.steps }}'
       - if: contains(matrix.steps, 'files')
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: release-x86-64
           path: build/package
@@ -74,7 +74,7 @@ jobs:
       options: --privileged --init
     steps:
       - run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates git make
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
@@ -82,7 +82,7 @@ jobs:
         run: make release-check STEPS=debian
       - run: sha256sum raftly* >SHA256SUMS
         working-directory: build/package
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: release-arm64
           path: build/package
@@ -98,7 +98,7 @@ jobs:
           - { processor: arm64, runner: ubuntu-24.04-arm }
     runs-on: ${{ matrix.runner }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - uses: ./.github/actions/compiler-cache
@@ -113,7 +113,7 @@ jobs:
       options: --privileged --init
     steps:
       - run: dnf install --assumeyes git make tar gzip
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
@@ -135,7 +135,7 @@ jobs:
       run:
         shell: /bin/bash -e {0}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - uses: ./.github/actions/compiler-cache
@@ -171,8 +171,8 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/download-artifact@v4
+      - uses: actions/checkout@v7
+      - uses: actions/download-artifact@v8
         with:
           pattern: release-*
           path: build/package

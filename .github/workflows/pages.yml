@@ -21,9 +21,9 @@ jobs:
       url: ${{ steps.deploy.outputs.page_url }}
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git make
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - id: pages
-        uses: actions/configure-pages@v5
+        uses: actions/configure-pages@v6
       - run: make engine && SITE_URL="$BASE_URL/$GITHUB_REF_NAME/" tools/web.sh site
         env:
           BASE_URL: ${{ steps.pages.outputs.base_url }}
@@ -46,8 +46,8 @@ jobs:
           git add --all
           git commit --quiet --allow-empty --message "Publish $GITHUB_REF_NAME"
           git push origin HEAD:refs/heads/gh-pages
-      - uses: actions/upload-pages-artifact@v3
+      - uses: actions/upload-pages-artifact@v5
         with:
           path: build/pages
       - id: deploy
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@v5

@@ -29,7 +29,7 @@ runs:
           echo 'CCACHE_COMPILERCHECK=content' # each run installs the compiler again
         } >>"$GITHUB_ENV"
     - if: github.ref_type != 'tag'
-      uses: actions/cache@v4
+      uses: actions/cache@v5
       with:
         path: ~/.ccache
         key: ccache-${{ inputs.name }}-${{ runner.arch }}-${{ github.sha }}
