@@ -4,7 +4,7 @@
 # Prometheus queries against real nodes.
 set -uo pipefail
 bin=$(realpath -m "${RAFTLY_BIN:-$(dirname "$0")/../build/release/bin}")
-cd "$(dirname "$0")"
+cd "$(dirname "$0")" || exit
 
 passed=0 failed=0 skipped=0
 check() {

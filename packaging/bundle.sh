@@ -16,10 +16,10 @@ case $kind in
 esac
 
 licences=share/doc/raftly/libraries
-mkdir -p $libraries $licences
-needed=$(ldd $programs/* | awk '$2 == "=>" { print $3 } $1 ~ "^/" { print $1 }' | grep -Ev "$left_out" | sort -u)
+mkdir -p "$libraries" "$licences"
+needed=$(ldd "$programs"/* | awk '$2 == "=>" { print $3 } $1 ~ "^/" { print $1 }' | grep -Ev "$left_out" | sort -u)
 for library in $needed; do
-  cp --dereference "$library" $libraries/
+  cp --dereference "$library" "$libraries/"
   # dpkg knows some files of /usr/lib as /lib. The name alone would also match the libraries of a cross compiler.
   path=$(realpath "$library")
   package=$(dpkg-query --search "*${path#/usr}" | sed -n '1s/:.*//p')

@@ -46,7 +46,7 @@ if [[ -e $cache && $(cached RAFTLY_ENVIRONMENT) != "$environment" ]]; then
 fi
 
 # Install and look for only those libraries that the targets need.
-with_server= with_tests=
+with_server='' with_tests=''
 [[ $preset == release && $# -gt 0 ]] || with_server=yes with_tests=yes
 for target in "$@"; do
   case $target in
@@ -71,6 +71,7 @@ options+=(${with_server:+-DRAFTLY_BUILD_SERVER=ON} ${with_tests:+-DRAFTLY_BUILD_
 [[ -e build/$preset/build.ninja ]] || echo 'Looking for the compiler and the libraries.'
 mkdir -p "build/$preset"
 rm -f "build/$preset/configure.failed"
+# shellcheck disable=SC2016  # the inner shell expands the variables
 if ! tools/with_dots.sh bash -c 'cmake "$@" >"$0" 2>&1' "build/$preset/configure.log" --preset "$preset" "${options[@]}"; then
   touch "build/$preset/configure.failed"
   cat "build/$preset/configure.log" >&2

@@ -9,7 +9,7 @@
 #
 # The script must also run on macOS, with bash 3.2 and without GNU's tools. There, `set -u` rejects empty arrays.
 set -o pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/.." || exit
 
 nodes=$1 data=${2%/} host=${3:-127.0.0.1} tls=${4:-}
 # The nodes listen on $host, and reach each other at $peer_host.
@@ -66,13 +66,14 @@ lock_data() {
 #   damaged  the number of a node whose data is damaged
 inspect_data() {
   local i position newest=0
-  report=() members=() contact= damaged=
+  report=() members=() contact='' damaged=''
   for i in {1..9}; do
     [[ -d $data/node$i && -n $(ls -A "$data/node$i") ]] || continue
     report[i]=$("$server" -inspect "$data/node$i" 2>/dev/null) || damaged=$i
     position=$(sed -En 's/^(last entry|starts after) *index ([0-9]*).*/\2/p' <<<"${report[i]}" | sort -n | tail -n 1)
     ((${position:-0} > newest)) || continue
     newest=$position
+    # shellcheck disable=SC2207  # each member is one word
     members=($(members_in "${report[i]}"))
   done
   for i in "${members[@]}"; do [[ -z $(members_in "${report[i]:-}") ]] || contact=${contact:-$i}; done
@@ -117,6 +118,7 @@ move_to_host() {
   local i known old
   [[ -n $contact ]] || return 0
   for i in "${!report[@]}"; do
+    # shellcheck disable=SC2207  # each member is one word
     known=($(members_in "${report[i]}"))
     ((${#known[@]})) || continue
     # Errors are ignored here, because the server reports a damaged data directory when it starts.
@@ -136,6 +138,7 @@ configuration() {
   echo "http-addr = $host:$((8000 + i))"
   echo "data-dir = $data/node$i"
   if [[ -z $contact ]]; then
+    # shellcheck disable=SC2046  # each number is an argument
     echo "peers = $(addresses 7000 $(seq "$nodes" | grep -vx "$i"))"
     echo "http-peers = $(addresses 8000 $(seq "$nodes"))"
     # A damaged data directory proves that a cluster exists. Keep nodes without data from creating a second one.

@@ -35,6 +35,7 @@ for manager in apt-get dnf pacman brew ''; do ! command -v "$manager" >/dev/null
 
 packages=() tools=() formulae=() remark=
 # need DEBIAN FEDORA ARCH HOMEBREW adds the packages that provide one thing. "-" means that the system includes it.
+# shellcheck disable=SC2206  # an argument may name several packages
 need() {
   [[ $4 == - ]] || formulae+=($4)
   case $manager in dnf) shift 1 ;; pacman) shift 2 ;; esac
@@ -80,7 +81,11 @@ for group in "$@"; do
       ;;
     package) tools+=(dpkg-shlibdeps file) packages+=(dpkg-dev file) ;;
     debian) tools+=(debootstrap systemd-nspawn) packages+=(debootstrap systemd-container) ;;
-    containers) tools+=(podman debootstrap ip curl python3) packages+=(podman runc netavark aardvark-dns iptables iproute2 debootstrap ca-certificates curl python3 $(docker compose version &>/dev/null || command -v docker-compose >/dev/null || echo docker-compose)) ;;
+    containers)
+      tools+=(podman debootstrap ip curl python3)
+      packages+=(podman runc netavark aardvark-dns iptables iproute2 debootstrap ca-certificates curl python3)
+      docker compose version &>/dev/null || command -v docker-compose >/dev/null || packages+=(docker-compose)
+      ;;
     arm64) tools+=(aarch64-linux-gnu-g++ qemu-aarch64) packages+=(g++-aarch64-linux-gnu qemu-user python3) ;;
     ci) tools+=(git make zsh) packages+=(git make zsh) ;;
     web)
@@ -99,7 +104,10 @@ for group in "$@"; do
     format) tools+=(clang-format-14) packages+=(clang-format-14) ;;
     fuzz) tools+=(clang++-14) packages+=(clang-14 libclang-rt-14-dev) ;;
     tla) tools+=(java mvn python3) packages+=(ca-certificates openjdk-17-jre-headless maven python3) ;;
-    lint) tools+=(clang++-14 clang-tidy-14 clang-format-14) packages+=(clang-14 clang-tidy-14 clang-format-14) ;;
+    lint)
+      tools+=(clang++-14 clang-tidy-14 clang-format-14 shellcheck)
+      packages+=(clang-14 clang-tidy-14 clang-format-14 shellcheck)
+      ;;
     *) echo "deps.sh: unknown group '$group'" >&2; exit 1 ;;
   esac
 done

@@ -16,6 +16,7 @@ quietly() { "$@" >"$out/last.log" 2>&1 || { cat "$out/last.log" >&2; return 1; }
 fetch_abseil() (
   [[ ! -d $out/abseil ]] || return 0
   # Prefer Debian's own archive. apt can identify it only if it has package lists; otherwise use the first archive.
+  # shellcheck disable=SC2016  # apt expands $(REPO_URI)
   list_archives() { apt-get indextargets --format '$(REPO_URI)' 'Release: bookworm' 'Component: main' "$@"; }
   archive=$({ list_archives 'Origin: Debian'; list_archives --no-release-info; } | sed -n 1p)
   if [[ -z $archive ]]; then

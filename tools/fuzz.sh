@@ -26,6 +26,7 @@ fuzz() {
   "$build/bin/fuzz_$target" -max_total_time="$seconds" -max_len=$max_input_bytes -entropic=0 -print_final_stats=1 \
     -artifact_prefix="$build/findings/$target-" "$build/corpus/$target" "$build/seeds/$target" \
     "tests/fuzz/corpus/$target" >"$build/logs/$target.log" 2>&1 &
+  # shellcheck disable=SC2064  # the trap keeps the id of this fuzzer
   trap "kill $!" TERM
   wait $! || status=$?
   times >"$build/logs/$target.cpu"

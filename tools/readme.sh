@@ -15,7 +15,7 @@
 # a tool is missing, the script says so, runs no block, and exits with 77.
 set -uo pipefail
 file=$(realpath "${1:-$(dirname "$0")/../README.md}")
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/.." || exit
 
 shell=${2:-bash}
 page="${1:-README} ($shell)"

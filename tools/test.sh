@@ -4,7 +4,7 @@
 # ctest runs one process per test binary or shard. This script counts the GoogleTest cases in the XML reports. A process
 # that fails without a failed test case (because of a crash, a timeout or a sanitizer report at exit) counts as one failure.
 set -o pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/.." || exit
 
 preset=$1 build=build/$1 jobs=$2
 shift 2

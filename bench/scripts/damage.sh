@@ -4,6 +4,7 @@
 # right data. Usage: damage.sh [MINUTES=10]
 #
 # Variables: SOAK_SEED SOAK_PORT SOAK_BIN=build/release/bin
+# shellcheck disable=SC2317  # ShellCheck does not see that await calls the functions
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 
@@ -51,6 +52,7 @@ damage_and_start() {
     unreadable)
       # The simulated bad sector is tied to the file's inode number. Keep the file open as descriptor 9, so that no new
       # file can reuse that number if the server deletes this one.
+      # shellcheck disable=SC2094  # nothing here writes to the file
       BAD_SECTOR="$(stat -c %i "$file") $offset" LD_PRELOAD=$bin/libbad_sector.so start 3 9<"$file"
       ;;
   esac

@@ -42,7 +42,7 @@ ours=$(addresses "$base") theirs=$(addresses $((base + 20)))
 start_raftly() {
   local node other peers http
   for ((node = 1; node <= nodes; ++node)); do
-    peers= http=
+    peers='' http=''
     for ((other = 1; other <= nodes; ++other)); do
       http+=",node$other=127.0.0.1:$((base + other))"
       [[ $other == "$node" ]] || peers+=",node$other=127.0.0.1:$((base + 10 + other))"
@@ -114,6 +114,7 @@ ratio() { awk "BEGIN { printf \"%.2f\", $(median "$home/raftly.json" "$@") / $(m
 # columns SERVER puts|gets: prints the medians of a server.
 columns() {
   local name
+  # shellcheck disable=SC2046,SC2183  # the loop prints the three arguments
   printf ' | %10.0f %9.2f %9.2f' $(for name in per_second p50_ms p99_ms; do median "$home/$1.json" "$2" $name; done)
 }
 
@@ -154,10 +155,10 @@ for gets in 0 100; do
   for n in $connections; do
     measure "$n" "$gets"
     printf '%-4s %5s' "${kind%s}" "$n"
-    columns raftly $kind
+    columns raftly "$kind"
     if [[ -n $has_etcd ]]; then
-      columns etcd $kind
-      printf ' | %7s %7s' "$(ratio $kind per_second)" "$(ratio $kind p99_ms)"
+      columns etcd "$kind"
+      printf ' | %7s %7s' "$(ratio "$kind" per_second)" "$(ratio "$kind" p99_ms)"
     fi
     echo
     for server in raftly ${has_etcd:+etcd}; do

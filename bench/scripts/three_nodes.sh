@@ -1,6 +1,7 @@
 # Functions for scripts that run three servers on this machine. Source this file. The servers are node1 to node3, with
 # HTTP on ports base+1 to base+3 and gRPC on base+11 to base+13. The script must set bin, base and home (the directory
 # for data and logs). It may set flags, which are passed to each server.
+# shellcheck shell=bash disable=SC2154  # the script sets bin, base and home
 declare -A pids
 flags=()
 
@@ -15,7 +16,7 @@ await() {
 
 # start NODE [FLAGS...]: starts server number NODE in the background, with the given additional flags.
 start() {
-  local node=$1 other peers= http=
+  local node=$1 other peers='' http=''
   shift
   for other in 1 2 3; do
     http+=",node$other=127.0.0.1:$((base + other))"

@@ -60,6 +60,7 @@ end_pod() {
   kill "${pods[$1]}" && wait "${pods[$1]}"
   unset "pods[$1]"
 }
+# shellcheck disable=SC2015  # unset must also run if wait reports the signal
 crash() { kill -9 "${pods[$1]}" && wait "${pods[$1]}" 2>/dev/null || unset "pods[$1]"; }
 scale() { echo "$1" >"$home/kubernetes/replicas"; }
 ask() { curl -s --max-time 10 "${as[@]}" "$scheme://127.0.0.1:$((http + $1))$2" "${@:3}"; }

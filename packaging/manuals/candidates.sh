@@ -1,3 +1,4 @@
+# shellcheck shell=bash
 
 # Prints WORD:DESCRIPTION for each word that may follow the given words. Prints FILE or DIR if a path may follow.
 _PROGRAM_candidates() {

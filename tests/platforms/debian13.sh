@@ -37,6 +37,7 @@ echo 'newcomer ALL=(ALL) NOPASSWD:ALL' >"$root/etc/sudoers.d/newcomer"
 { echo 'set -euo pipefail'; declare -f as_newcomer; echo as_newcomer; } >"$root/readme.sh"
 
 # The mounts disappear with the namespace. pivot_root is used because a chroot may not create user namespaces.
+# shellcheck disable=SC2016  # the inner shell expands the variables
 unshare --mount bash -ec '
   mount --bind "$0" "$0"
   cd "$0"

@@ -5,6 +5,7 @@ suite=$1 root=$2 packages=$3
 
 "$(dirname "$0")/../../tools/deps.sh" debian
 apt-get -qq update
+# shellcheck disable=SC2016  # apt expands $(REPO_URI)
 mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Label: Debian' | sed -n 1p)
 echo "Creating a minimal Debian ($suite) from ${mirror:?apt knows no mirror of Debian}"
 mkdir -p "$root"

@@ -20,6 +20,7 @@ export prefix
 
 # The unity files of the build list most sources in batches. The other sources are compiled one by one.
 mkdir -p build/macos
+# shellcheck disable=SC2016  # the inner shell expands the variables
 "$prefix/bin/ninja" -C build/newest -t commands raftly-{server,client,lab,sim,scenarios,bench} \
   tests/{core,chaos,chaos/runner,scenarios}/all |
   sed -n 's/.* -c \([^ ]*\)$/\1/p' | sed "s|^$PWD/||" | grep -v '/raftly_os\.dir/' |
