@@ -27,6 +27,14 @@ std::vector<ShownEntry> ShownEntries(const std::vector<ViewEntry>& entries, cons
   return shown;
 }
 
+// If a node loses more entries of one term than a step shows, and none is highlighted, a single entry gives their
+// number.
+std::vector<ShownEntry> ShownLosses(const std::vector<ViewEntry>& lost, const Focus& focus) {
+  const auto stands_out = [&](const ViewEntry& entry) { return entry.term != lost.back().term || focus.Covers(entry); };
+  if (lost.size() <= kMaxShownEntries || std::ranges::any_of(lost, stands_out)) return ShownEntries(lost, focus);
+  return {ShownEntry{lost.back().index, lost.back().term, absl::StrCat(lost.size(), " entries")}};
+}
+
 std::string ShownRole(const NodeView& node) {
   if (!node.up) return node.has_started ? "down" : "absent";
   if (node.paused) return "paused";
@@ -85,7 +93,7 @@ std::vector<StoryStep> FinishSteps(const Experiment& experiment, const TraceEven
     step.events = draft.events;
     for (const NodeView& node : view.nodes()) {
       step.nodes.push_back(ShownNodeOf(view, node, focus));
-      if (draft.removed.contains(node.id)) step.nodes.back().removed = ShownEntries(draft.removed.at(node.id), focus);
+      if (draft.removed.contains(node.id)) step.nodes.back().removed = ShownLosses(draft.removed.at(node.id), focus);
     }
   }
   return steps;

@@ -38,7 +38,7 @@ struct ShownNode {
   uint64_t durable = 0;
   uint64_t last = 0;
   std::vector<ShownEntry> log;      // the last entries and the highlighted write; indexes may have a gap
-  std::vector<ShownEntry> removed;  // the entries that the node loses in this step
+  std::vector<ShownEntry> removed;  // the entries that the node loses in this step, or one that counts them
 };
 
 struct StoryStep {

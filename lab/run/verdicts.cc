@@ -102,7 +102,7 @@ Finding Verdicts::FindDisagreement(const EndOfRun& end) {
   // Random damage can leave too few copies of the data. The cluster may then stop.
   if (end.converged || cluster_.scheduler().stopped() || (experiment_.swarm && cluster_.HasTooFewCopies())) return {};
   const std::string text =
-      absl::StrCat("the nodes did not agree within ", kClosingTimeout / std::chrono::seconds(1), " s");
+      absl::StrCat("the cluster did not recover within ", kClosingTimeout / std::chrono::seconds(1), " s");
   return {.text = text,
           .events = {trace_.Add(EventType::kFinding, {{field::kChecker, kAgreement.name}, {field::kText, text}})},
           .headline = "The cluster does not recover, even after all faults have ended."};

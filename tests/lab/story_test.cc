@@ -64,6 +64,12 @@ TEST(Story, HighlightsTheWriteFromItsCreationToItsEnd) {
   EXPECT_THAT(story.steps[2].nodes[2].faults, ElementsAre("cut off"));
 }
 
+TEST(Story, CountsDeletedEntriesThatAreTooManyToShow) {
+  const StoryStep step = Compared("snapshot-conflict").on.story.steps.back();
+  EXPECT_THAT(step.text, HasSubstr("n3 deletes 8 writes"));
+  EXPECT_THAT(step.nodes[2].removed, ElementsAre(testing::Field(&ShownEntry::text, "8 entries")));
+}
+
 TEST(Story, FoldsRepetitionsAndKeepsTheHighlightedEntryInSight) {
   std::string actions;
   for (int i = 0; i < 20; ++i) {

@@ -56,7 +56,7 @@ TEST(Verdicts, LostWritesAreCountedEvenIfTheNodesNeverAgree) {
   Experiment experiment = WithoutProtection("latent-sector-error");
   experiment.off.push_back("record_log_end");
   const LabResult result = RunExperiment(experiment);
-  EXPECT_THAT(FindingBy(result, "agreement").text, HasSubstr("did not agree"));
+  EXPECT_THAT(FindingBy(result, "agreement").text, HasSubstr("did not recover"));
   EXPECT_EQ(result.summary.lost, 1u);
 }
 

@@ -18,7 +18,7 @@ export interface Entry {
 }
 
 const MAX_ENTRIES = 4;
-const MAX_LOSSES = 2;
+const MAX_LOSSES = 3;
 const DAMAGES: Record<string, string> = { bad_sector: "unreadable", flip_bit: "corrupt" };
 
 export const isWrite = ([, , , kind = "write"]: LogEntry): boolean => kind === "write";
@@ -102,7 +102,7 @@ function entryOf(moment: Moment, node: ReplayedNode, entry: LogEntry, lostAt?: n
     inMemory,
   });
   const withCommitNote = (state: Entry["state"], note: string | false) => ({ ...look(state, note), commitNote: note });
-  if (lostAt !== undefined) return look("lost", history.trace.events[lostAt]!.e === "cut" ? "deleted" : "lost");
+  if (lostAt !== undefined) return look("lost", history.trace.events[lostAt]!.e === "recovered" ? "lost" : "deleted");
   if (wasRead && original && original !== command) return look("corrupt", "corrupt");
   const snapshot = history.last("snapshot", count, (event) => event.node === node.id && event.what === "installed");
   if (snapshot && index > snapshot.index && term < snapshot.term) return look("corrupt", "conflicts");
@@ -137,12 +137,22 @@ export function entriesOf(moment: Moment, node: ReplayedNode): Entry[] {
   };
   const losses = history.losses
     .filter(({ node: id, position, entry }) => id === node.id && position < count && isWrite(entry))
-    .filter(({ entry }) => entry[0] > node.base && !node.log.some((kept) => isSame(kept, entry)))
-    .filter(({ entry, position }) => position >= since || isPromised(entry));
+    .filter(({ entry, position }) => entry[0] > node.base || history.trace.events[position]!.e === "base")
+    .filter(({ entry }) => !node.log.some((kept) => isSame(kept, entry)))
+    .filter(({ entry, position }) => position >= since || isPromised(entry))
+    .sort((a, b) => a.position - b.position);
   const all = node.log.filter((entry) => labelOf(moment, entry));
   const kept = all.slice(all.length > MAX_ENTRIES ? 1 - MAX_ENTRIES : 0);
-  const shown = [...losses.slice(-MAX_LOSSES), ...kept.map((entry) => ({ entry, position: undefined }))];
-  shown.sort((a, b) => a.entry[0] - b.entry[0]);
+  const boxOf = (entry: LogEntry, lostAt?: number) => ({ index: entry[0], box: entryOf(moment, node, entry, lostAt) });
+  const shown = losses.slice(-MAX_LOSSES).map(({ entry, position }) => boxOf(entry, position));
+  if (losses.length > MAX_LOSSES) {
+    // The first box also stands for the omitted losses. It keeps only its last note, "deleted" or "lost".
+    const { box } = shown[0]!;
+    box.text = `${losses.length - MAX_LOSSES + 1} writes`;
+    box.notes = box.notes.slice(-1);
+  }
+  shown.push(...kept.map((entry) => boxOf(entry)));
+  shown.sort((a, b) => a.index - b.index);
   const summary = (text: string, inMemory: boolean): Entry => ({
     key: text,
     text,
@@ -154,6 +164,6 @@ export function entriesOf(moment: Moment, node: ReplayedNode): Entry[] {
   return [
     node.base > 0 ? summary(`snapshot up to entry ${node.base}`, false) : [],
     omitted.slice(-1).map((last) => summary(`${omitted.length} earlier entries`, entryOf(moment, node, last).inMemory)),
-    shown.map(({ entry, position }) => entryOf(moment, node, entry, position)),
+    shown.map(({ box }) => box),
   ].flat();
 }

@@ -53,6 +53,18 @@ export class History {
       const isLost = (entry: LogEntry) => entry[0] > after!.base && !after!.log.some((kept) => isSame(kept, entry));
       return before?.log.filter(isLost).map((entry) => ({ node, entry, position })) ?? [];
     });
+    this.losses.push(...this.all("base").flatMap((base) => this.replacedBySnapshot(base)));
+  }
+
+  // A snapshot from another node replaces the entries at whose indexes the cluster has applied different ones.
+  private replacedBySnapshot({ node, position, index, term }: PlacedEvent<"base">): Loss[] {
+    const log = this.replay.after(position).find(({ id }) => id === node)?.log ?? [];
+    if (log.some((entry) => entry[0] === index && entry[1] === term)) return [];
+    const isReplaced = (entry: LogEntry) => {
+      const applied = this.last("apply", position, (event) => event.index === entry[0]);
+      return applied !== undefined && applied.term !== entry[1];
+    };
+    return log.filter((entry) => entry[0] <= index && isReplaced(entry)).map((entry) => ({ node, entry, position }));
   }
 
   all<Type extends EventType>(type: Type): PlacedEvent<Type>[] {

@@ -92,6 +92,7 @@ it.each([
 it.each([
   ["disk-full", /they refuse writes/, /^(?!.*copies).*Result: Refused/],
   ["bit-flip-in-memory", /saves its data/, /n3 \([^)]*saves a snapshot/],
+  ["snapshot-conflict", /it discards a log/, /entry 6, 6 writes \(deleted\), draft-7[^.]*deleted.*draft-8[^.]*deleted/],
   ["single-server-change", /refuses changes/, /n1 \(leader[^)]*refuses the change/],
 ])("the picture of %s shows the sentence %s", async (name, sentence, expected) => {
   const story = await incident(name);
@@ -99,6 +100,21 @@ it.each([
   const moment = new Film(story[run]!, detailsOf(story)).momentOf(story.rows[row!]![run]!);
   expect(describeScene(sceneOf(moment))).toMatch(expected);
 });
+
+it.each(incidents)(
+  "each number in a sentence of $name occurs in its step or its picture",
+  async ({ name, document }) => {
+    // The picture does not show the value in a corrupt memory.
+    const hidden = name === "bit-flip-in-memory" ? ["101"] : [];
+    const numbersIn = (text: string): string[] => text.match(/\b\d+\b/g) ?? [];
+    const story = await tell(document);
+    for (const { run, row, text } of story.screens.filter(({ text }) => numbersIn(text).length > 0)) {
+      const moment = new Film(story[run]!, detailsOf(story)).momentOf(story.rows[row!]![run]!);
+      const shown = numbersIn(`${moment.step!.text} ${describeScene(sceneOf(moment))}`);
+      expect([...shown, ...hidden], text).toEqual(expect.arrayContaining(numbersIn(text)));
+    }
+  },
+);
 
 it("a new leader has no election timer", async () => {
   const story = await incident("stale-log-elected");
