@@ -154,7 +154,7 @@ TEST_F(GrpcTls, ClientDoesNotOfferOldTlsVersions) {
   ASSERT_TRUE(Listen(listener, "127.0.0.1").ok());
   fcntl(listener, F_SETFL, 0);  // blocking
   Voter a(Credentials(authority, authority.Sign({.names = "URI:raftly:a"})),
-          {{"old", absl::StrCat("127.0.0.1:", LocalAddress(listener).port)}});
+          {{"old", absl::StrCat("127.0.0.1:", raftly::LocalAddress(listener).port)}});
   a.transport.Call("old", VoteOf("a"), kTlsTimeout, [](const absl::StatusOr<Reply>&) {});
   SSL_CTX* const context = SSL_CTX_new(TLS_server_method());
   SSL_CTX_set_security_level(context, 0);

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <memory>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
@@ -14,7 +15,6 @@
 #include "server/http/router.h"
 #include "tests/server/http/raw_client.h"
 #include "tests/server/http/tls_client.h"
-#include "tests/support/process.h"
 
 namespace raftly {
 namespace {
@@ -185,7 +185,8 @@ TEST_F(Https, TimeoutEndsAReadThatWaitsToWrite) {
   ASSERT_EQ(tls_->Replace(material, nodes_.certificate()), absl::OkStatus());
   const RawClient client(port(), /*receive_buffer=*/4096);
   client.Send(ClientHello());
-  EXPECT_TRUE(test::Eventually([&] { return !client.TrySend("x"); }));
+  for (int i = 0; i < 1200 && client.TrySend("x"); ++i) std::this_thread::sleep_for(50ms);
+  EXPECT_FALSE(client.TrySend("x"));
 }
 
 }  // namespace
