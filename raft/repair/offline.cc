@@ -119,7 +119,13 @@ absl::StatusOr<AddressChanges> AddressDifferences(const StoppedNode& node, const
 }
 
 absl::Status CheckAddresses(const StoppedNode& node, const Plan& plan) {
-  const absl::Status usable = CheckMemberAddresses(plan.members, node.address_form);
+  absl::Status usable;
+  for (const auto& [id, given] : node.members) {
+    for (const std::string& address : {given.peer_address, given.client_address}) {
+      if (!address.empty()) usable.Update(CheckAddress(address, node.address_form));
+    }
+  }
+  usable.Update(CheckMemberAddresses(plan.members, node.address_form));
   if (usable.ok()) return absl::OkStatus();
   return absl::InvalidArgumentError(absl::StrCat(usable.message(), "; correct ", node.names.addresses));
 }

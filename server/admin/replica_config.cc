@@ -25,6 +25,8 @@ KvReplicaConfig ReplicaConfig(const Options& options) {
   NodeConfig node = MakeNodeConfig(NodeOptionsOf(options));
   // The server's members have HTTP addresses too.
   if (!options.join && options.restore.empty()) node.first_members = FirstMembers(options);
+  std::erase_if(node.first_members,
+                [&](const auto& one) { return one.first != options.id && !options.peers.contains(one.first); });
   node.restored_node_refuses_peers = true;
   node.cluster_exists = options.cluster_exists;
   node.core.protections.pre_vote = options.pre_vote;

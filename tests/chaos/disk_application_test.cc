@@ -228,7 +228,9 @@ TEST(SnapshotReserve, UnreadableSectorFailsOnlyOneSnapshot) {
   ASSERT_EQ(disk.CreateDirectory("d"), absl::OkStatus());
   SnapshotStore store(disk, "d", /*sync=*/true, /*reserve_bytes=*/4000);
   ASSERT_EQ(store.Open(), absl::OkStatus());
-  const std::function<absl::Status()> receive = [&] { return store.Receive(Index{9}).value()->Append(0, "R"); };
+  std::string bytes;
+  SnapshotEncoder().Header({.last_included = {Term{1}, Index{9}}}, bytes);
+  const std::function<absl::Status()> receive = [&] { return store.Receive(Index{9}).value()->Append(0, bytes); };
   const std::function<absl::Status()> take = [&] { return store.DropState({.last_included = {Term{1}, Index{9}}}); };
   for (const auto& attempt : {receive, take}) {
     disk.Inflict(SimDisk::Damage::kUnreadableSector, "d/snapshot.reserve", 0);

@@ -105,7 +105,7 @@ TEST(ClientLibrary, ConditionsListsAndTransactions) {
   EXPECT_EQ(client->Append("b/\n", "y", {.idempotency_key = "once"})->value, "xy");
   EXPECT_EQ(client->Append("b/\n", "y", {.idempotency_key = "once"})->value, "xy")
       << "a duplicate must get the stored response";
-  EXPECT_TRUE(absl::IsAlreadyExists(client->Append("b/\n", "z", {.idempotency_key = "once"}).status()));
+  EXPECT_TRUE(absl::IsInvalidArgument(client->Append("b/\n", "z", {.idempotency_key = "once"}).status()));
   EXPECT_TRUE(absl::IsFailedPrecondition(client->Add("b/\n", 1).status()));
   const auto page = client->List({.limit = 1});
   ASSERT_TRUE(page.ok()) << page.status();

@@ -336,7 +336,8 @@ TEST_P(FailingMachine, StopsTheNodeOrTheExportAndLosesNothing) {
     EXPECT_TRUE(Fails(node("a").Propose("x", {.timeout = kTimeout}), Code::kDeadlineExceeded, "unknown"));
     written_ += "x;";
     ExpectStoppedAndLogged("a", cause);
-  } else if (kind_ == Kind::kDisk && method != "Sync") {
+  } else if (kind_ == Kind::kDisk && method != "Sync" && GetParam().fault == Fault::kThrow) {
+    // The planted error, in contrast, is DataLoss.
     EXPECT_TRUE(Fails(node("a").Backup(Path("backup"), kTimeout), Code::kUnavailable, cause));
     EXPECT_EQ(ReadFile(Path("backup")), "");
     WriteUntilCompacted("a");

@@ -5,7 +5,6 @@
 #include <chrono>
 #include <memory>
 #include <string>
-#include <thread>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
@@ -185,8 +184,7 @@ TEST_F(Https, TimeoutEndsAReadThatWaitsToWrite) {
   ASSERT_EQ(tls_->Replace(material, nodes_.certificate()), absl::OkStatus());
   const RawClient client(port(), /*receive_buffer=*/4096);
   client.Send(ClientHello());
-  for (int i = 0; i < 1200 && client.TrySend("x"); ++i) std::this_thread::sleep_for(50ms);
-  EXPECT_FALSE(client.TrySend("x"));
+  EXPECT_TRUE(client.AwaitReset());
 }
 
 }  // namespace

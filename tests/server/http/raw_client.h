@@ -45,8 +45,8 @@ class RawClient {
   void Send(std::string_view bytes) const {
     EXPECT_EQ(send(fd_, bytes.data(), bytes.size(), MSG_NOSIGNAL), static_cast<ssize_t>(bytes.size()));
   }
-  // Returns false if the server has closed the connection.
-  bool TrySend(std::string_view bytes) const { return send(fd_, bytes.data(), bytes.size(), MSG_NOSIGNAL) >= 0; }
+  // Ignores errors, since the server may have closed the connection.
+  void TrySend(std::string_view bytes) const { send(fd_, bytes.data(), bytes.size(), MSG_NOSIGNAL); }
   void ShutdownWrite() const { shutdown(fd_, SHUT_WR); }
 
   // Whether data or the end of the connection arrives within `limit`.
@@ -58,6 +58,12 @@ class RawClient {
   bool AwaitEnd() const {
     Rest();
     return HasData({});
+  }
+  // Like AwaitEnd, but reads nothing. A closed socket answers our next byte with a reset.
+  bool AwaitReset() const {
+    pollfd reset{.fd = fd_, .events = 0, .revents = 0};
+    for (int i = 0; i < 600 && poll(&reset, 1, 100) == 0; ++i) TrySend("x");
+    return reset.revents != 0;
   }
   // Returns everything until the server closes the connection.
   std::string Rest() const {
