@@ -54,9 +54,11 @@ absl::StatusOr<std::unique_ptr<FileLock>> OpenState(std::shared_ptr<FileSystem> 
   if (absl::Status status = files->CreateDirectory(directory); !status.ok()) return status;
   absl::StatusOr<std::unique_ptr<FileLock>> lock = files->Lock(directory);
   if (!lock.ok()) return lock.status();
-  const absl::Status opened = machine.Open(NewFileStorage(std::move(files), directory, directory));
-  if (!opened.ok()) return opened;
-  return lock;
+  const absl::Status opened = machine.Open(NewFileStorage(files, directory, directory));
+  if (opened.ok()) return lock;
+  // Open may have missed its database. If the user now copies one here, it must not pass for the node's own files.
+  if (!HasStateFiles(*files, data_dir).value_or(true)) RemoveMarkerOfNewState(*files, data_dir).IgnoreError();
+  return opened;
 }
 
 }  // namespace raftly

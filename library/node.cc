@@ -314,7 +314,7 @@ RunningNode::~RunningNode() {
   file_watch_.reset();
   leadership_.Stop();
   if (started_) HandOver();
-  requests_.Close(StoppingError());
+  requests_.Close(absl::UnavailableError("the node has stopped"));
   // The timer is dropped when the loop stops.
   loop().PostAt(loop().Now() + kSlowStop, [this] {
     log_.Warn("the node is slow to stop: it waits for on_leading, the state machine or the disk");
@@ -488,8 +488,11 @@ absl::Status RunningNode::RunRead(Freshness freshness, absl::FunctionRef<void()>
 // Like Deliver, but `done` receives OK on the state machine's thread.
 Node::Callback<absl::Status> RunningNode::DeliverRead(Callback<absl::Status> done) {
   return [this, done = std::move(done)](absl::Status status) mutable {
-    if (!status.ok() || !done) return Deliver(std::move(done))(status);
-    Tolerate(CallUserCode("the callback of Read", [&] { done(status); }));
+    if (!done) return;
+    Task call = [this, status, done = std::move(done)]() mutable {
+      Tolerate(CallUserCode("the callback of Read", [&] { done(status); }));
+    };
+    status.ok() ? call() : callbacks_.Post(std::move(call));
   };
 }
 

@@ -25,7 +25,8 @@ class OpenRequests {
     // Unavailable promises that a request had no effect. A write that is under way cannot promise that.
     absl::Status Explain(const absl::Status& why) const {
       if (access == Access::kRead || !absl::IsUnavailable(why)) return why;
-      return absl::DeadlineExceededError("the outcome is unknown: " + std::string(why.message()));
+      const std::string message(why.message()), unknown = "; the outcome is unknown";
+      return absl::DeadlineExceededError(message.ends_with(unknown) ? message : message + unknown);
     }
 
     Key key;

@@ -32,9 +32,10 @@ absl::Status CheckNotFoundedAlone(const NodeConfig& config, FileSystem& files, c
   const std::optional<Members> alone = config.first_members.size() < 2 ? std::nullopt : MembersIfAlwaysAlone(log);
   if (!alone) return absl::OkStatus();
 
-  if (!log.base.index) {
-    if (alone->nodes.empty() || alone->nodes.begin()->second.incarnation != log.hard_state.owner.incarnation)
-      return absl::OkStatus();
+  const bool is_founder = log.base.index ? log.base.index == offline::IndexOfAdoption(files, config.data_dir)
+                                         : !alone->nodes.empty() && alone->nodes.begin()->second.incarnation ==
+                                                                        log.hard_state.owner.incarnation;
+  if (is_founder) {
     return WithCure(absl::FailedPreconditionError(
                         config.data_dir +
                         ": holds a cluster that this node has founded alone, but now the node is given peers; to form "
@@ -42,7 +43,8 @@ absl::Status CheckNotFoundedAlone(const NodeConfig& config, FileSystem& files, c
                         "with them, empty the directory; to keep its data, start without peers and let them join"),
                     {Cure::Kind::kStartAlone});
   }
-  if (!config.restored_node_refuses_peers || log.base.index != offline::IndexOfRestoredBackup(files, config.data_dir))
+  if (!config.restored_node_refuses_peers || !log.base.index ||
+      log.base.index != offline::IndexOfRestoredBackup(files, config.data_dir))
     return absl::OkStatus();
   // This has no cure to print: on every restored node, it would start a cluster of its own.
   return absl::FailedPreconditionError(

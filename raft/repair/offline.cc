@@ -343,9 +343,15 @@ class Founder {
 
   absl::Status RecognizeEarlierAdoption() {
     const auto finished = ReadRestoreRecord(files_, RestoredPath(directory_)).value_or(std::nullopt);
-    if (finished && finished->adopts && CheckUnusedSinceRestore(node_).ok()) return files_.SyncDirectory(directory_);
-    return absl::AlreadyExistsError(directory_ +
-                                    ": has a log already; start the node, or adopt the database in a new directory");
+    if (finished && finished->adopts && CheckUnusedSinceRestore(node_).ok()) {
+      absl::Status status = ReadOwnDirectory(node_).status();
+      if (status.ok()) status = OpenMachine();
+      if (!status.ok()) return status;
+      // The database may have been replaced since.
+      if (stored_index() == finished->index) return files_.SyncDirectory(directory_);
+    }
+    return absl::AlreadyExistsError(
+        directory_ + ": has a log already; a database that you have copied there must be adopted in a new directory");
   }
 
   absl::Status PlanAlone(const DirectoryReport& report) {
@@ -561,6 +567,11 @@ absl::Status CheckUnusedSinceRestore(const StoppedNode& node) {
 Index IndexOfRestoredBackup(FileSystem& files, const std::string& directory) {
   const auto finished = ReadRestoreRecord(files, RestoredPath(directory)).value_or(std::nullopt);
   return finished && !finished->backup.empty() ? finished->index : Index{};
+}
+
+Index IndexOfAdoption(FileSystem& files, const std::string& directory) {
+  const auto finished = ReadRestoreRecord(files, RestoredPath(directory)).value_or(std::nullopt);
+  return finished && finished->adopts ? finished->index : Index{};
 }
 
 std::string RestoredPath(const std::string& directory) { return directory + kRestored; }

@@ -116,6 +116,8 @@ absl::Status CheckUnusedSinceRestore(const StoppedNode& node);
 absl::StatusOr<std::vector<std::string>> NodeFiles(FileSystem& files, const std::string& directory);
 // Returns the index at which the cluster began if the directory was restored from a backup, and otherwise 0.
 Index IndexOfRestoredBackup(FileSystem& files, const std::string& directory);
+// Likewise, if Adopt() has founded the cluster in the directory.
+Index IndexOfAdoption(FileSystem& files, const std::string& directory);
 
 std::string RestoredPath(const std::string& directory);
 // Writes the file "restored", durably.

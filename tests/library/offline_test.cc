@@ -268,6 +268,9 @@ TEST_F(Adopting, NodesThatJoinGetTheExistingData) {
   EXPECT_EQ(ReadTree(options("a").directory), database_);
 
   ASSERT_EQ(AdoptAs("a"), absl::OkStatus());
+  options("a").members["b"] = address("b");
+  EXPECT_TRUE(Fails(TryStart("a"), Code::kFailedPrecondition, "founded alone"));
+  options("a").members.erase("b");
   options("a").accept_joins = true;
   Start("a");
   Write("new");
@@ -299,6 +302,19 @@ TEST_F(Adopting, RestoreDoesNotReplaceADatabase) {
 TEST_F(Adopting, StateOnAFileSystemOfItsOwnIsNoDatabase) {
   WriteTree(options("a").directory, {{"state/lost+found/x", ""}});
   EXPECT_EQ(TryStart("a"), absl::OkStatus());
+}
+
+TEST_F(Adopting, DatabaseThatArrivesAfterAFailedOpenOrAnAdoptionIsNoticed) {
+  SetMembers({"a"});
+  const auto copy_database = [&] { WriteFile(options("a").directory + "/state/journal", database_.begin()->second); };
+  probe("a").Set("Open", Fault::kError);
+  ASSERT_FALSE(TryStart("a").ok());
+  probe("a").Clear();
+  copy_database();
+  EXPECT_TRUE(Fails(TryStart("a"), Code::kFailedPrecondition, "Adopt"));
+  ASSERT_EQ(AdoptAs("a"), absl::OkStatus());
+  copy_database();
+  EXPECT_TRUE(Fails(AdoptAs("a"), Code::kAlreadyExists, "new directory"));
 }
 
 }  // namespace
