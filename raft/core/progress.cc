@@ -317,6 +317,13 @@ bool Progress::ChunkAnswered(Time now, const PendingCall& call, const InstallSna
   return false;
 }
 
+void Progress::SkipNeedlessSnapshot(Index applied, const Log& log) {
+  if (next_ > log.base().index || !log.HasTermAt(applied) || NeededSnapshot()) return;
+  if (snapshot_ && applied >= snapshot_->last_included.index) return;  // The peer is about to acknowledge that one.
+  snapshot_.reset();
+  ProbeFrom(applied + 1);
+}
+
 void Progress::EndSnapshot() {
   snapshot_.reset();
   DiscardInFlight();

@@ -170,6 +170,7 @@ void RaftCore::HandleAppendReply(const PendingCall& call, const AppendReply& rep
   Progress& progress = progress_.at(call.peer);
   if (reply.success) {
     progress.Accepted(now_, call, reply, log());
+    if (!snapshot_has_state_) progress.SkipNeedlessSnapshot(reply.applied, log());
     AdvanceCommit();
   } else if (const Index acknowledged = progress.match(); progress.Rejected(now_, call, reply, log())) {
     out_.events.push_back(PeerLostLog{call.peer, acknowledged});

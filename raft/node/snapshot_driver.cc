@@ -100,13 +100,9 @@ void SnapshotDriver::BeginSnapshot(bool with_state, bool required, std::vector<S
 // Reports a new, durable snapshot to the core, which then decides how much of the log is compacted.
 // Returns how much of the log this node keeps for peers that are behind.
 uint64_t SnapshotDriver::LogBytesForPeers(uint64_t free_bytes) const {
-  // A peer stores no entries while it loads a snapshot directly, and may have no room for a second snapshot afterwards.
-  constexpr uint64_t kBytesDuringLoad = uint64_t{256} << 20;
-  uint64_t bytes = MaxRetainedLogBytes(policy_, state_bytes_);
-  for (const auto& [peer, progress] : parts_.core.progress()) {
-    if (progress.snapshot_transfer() && progress.snapshot_transfer()->is_loading())
-      bytes = std::max(bytes, kBytesDuringLoad);
-  }
+  // The log grows during a stream and its load. Without those entries, the peer would need one stream after the other.
+  constexpr uint64_t kBytesAfterStream = uint64_t{1} << 30;
+  const uint64_t bytes = MaxRetainedLogBytes(policy_, state_bytes_) + (catching_up_.empty() ? 0 : kBytesAfterStream);
   // A full disk stops a state on disk, so peers may hold no more than remains free.
   return std::min(bytes, std::max(policy_.keep_bytes, free_bytes));
 }
@@ -253,7 +249,14 @@ const Progress::SnapshotTransfer* SnapshotDriver::TransferOfStream() const {
 void SnapshotDriver::CloseUnusedStream() {
   const Progress::SnapshotTransfer* transfer = TransferOfStream();
   if (transfer != nullptr) state_bytes_ = std::max(state_bytes_, transfer->offset);
-  if (transfer == nullptr || transfer->is_loading()) peer_stream_.reset();
+  if (peer_stream_ && (transfer == nullptr || transfer->is_loading())) {
+    catching_up_.insert(peer_stream_->peer);
+    peer_stream_.reset();
+  }
+  std::erase_if(catching_up_, [this](const NodeId& peer) {
+    const auto& peers = parts_.core.progress();
+    return !peers.contains(peer) || peers.at(peer).IsCaughtUp(Now());
+  });
 }
 
 void SnapshotDriver::ReadChunk(const NodeId& peer, const InstallSnapshotRequest& chunk, uint64_t bytes,

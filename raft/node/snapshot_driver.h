@@ -124,6 +124,7 @@ class SnapshotDriver : public std::enable_shared_from_this<SnapshotDriver> {
   bool streamed_last_ = false;  // Streams and snapshots take turns, so that neither starves.
   std::optional<PeerStream> peer_stream_;
   uint64_t streams_opened_ = 0;
+  std::set<NodeId> catching_up_;  // the peers that have received a stream, and still lack the entries after it
 };
 
 }  // namespace raftly

@@ -33,11 +33,12 @@ class SnapshotStream::Export : public std::enable_shared_from_this<Export> {
   absl::Status Begin(std::string configuration) {
     // Sync first, because that may free space.
     if (absl::Status status = snapshots_->SyncState(); !status.ok()) return status;
+    header_.configuration = std::move(configuration);
+    exporter_ = snapshots_->BeginExport(header_);
+    // Measure after Save, because the space that it takes does not grow with the writes.
     const std::optional<SpaceInfo> disk = snapshots_->Space();
     limits_.emplace(snapshots_->policy(), disk);
     if (disk) device_ = disk->device;
-    header_.configuration = std::move(configuration);
-    exporter_ = snapshots_->BeginExport(header_);
     encoder_.Header(header_, buffer_);
     CheckLimitsLater();
     return absl::OkStatus();

@@ -40,6 +40,7 @@ constexpr int kSlicesAhead = 2;
 
 absl::StatusOr<std::optional<Snapshots::Info>> Snapshots::Open(LogPosition log_base) {
   if (absl::Status status = store_.Open(); !status.ok()) return status;
+  if (absl::Status status = ResumeDirectLoad(); !status.ok()) return status;
   absl::Status newest_damage;
   while (!store_.indexes().empty() && store_.indexes().back() >= log_base.index) {
     const Index index = store_.indexes().back();
@@ -458,6 +459,7 @@ absl::StatusOr<SnapshotHeader> Snapshots::FinishDirectly(SnapshotId snapshot) {
   if (!loader || direct_ != snapshot || !loader->Check().ok() || applier_->failed() ||
       machine_.stored()->position.index)
     return absl::AbortedError("another leader has sent entries or a snapshot meanwhile");
+  if (absl::Status status = store_.BeginDirectLoad(*loader->Check()); !status.ok()) return status;
   absl::StatusOr<SnapshotHeader> header = loader->Finish();
   if (header.ok()) {
     loaded_directly_ = snapshot.last_included;
@@ -466,6 +468,20 @@ absl::StatusOr<SnapshotHeader> Snapshots::FinishDirectly(SnapshotId snapshot) {
     applier_->Fail(header.status());
   }
   return header;
+}
+
+// After a crash between the load and the header, the state is no longer empty. A second transfer might not fit beside
+// it.
+absl::Status Snapshots::ResumeDirectLoad() {
+  const std::optional<SnapshotHeader> header = state_is_on_disk_ ? store_.UnfinishedDirectLoad() : std::nullopt;
+  if (!header) return absl::OkStatus();
+  if (store_.indexes().empty() && header->last_included == machine_.stored()->position) {
+    if (absl::Status status = machine_.Sync(); !status.ok()) return status;
+    // The node also works without the header, for example on a full disk.
+    if (!store_.DropState(*header).ok()) return absl::OkStatus();
+  }
+  store_.EndDirectLoad();
+  return absl::OkStatus();
 }
 
 // The header says that the state is durable, so it must follow the load.
@@ -482,6 +498,7 @@ void Snapshots::CompleteDirectLoad(SnapshotId snapshot, OnStored done) {
   environment_.apply.Post([self = shared_from_this(), snapshot, report] {
     self->environment_.snapshots.Post([self, header = self->FinishDirectly(snapshot), report] {
       const absl::Status status = header.ok() ? self->store_.DropState(*header) : header.status();
+      if (status.ok()) self->store_.EndDirectLoad();
       self->environment_.loop.Post(
           [status, header, report] { report(status, header.ok() ? header->configuration : ""); });
     });

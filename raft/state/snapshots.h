@@ -162,6 +162,7 @@ class Snapshots : public std::enable_shared_from_this<Snapshots> {
                              const std::string& cluster_id) const;
   absl::StatusOr<ChunkStored> FeedDirectly(const InstallSnapshotRequest& chunk, const std::string& cluster_id);
   absl::StatusOr<SnapshotHeader> FinishDirectly(SnapshotId snapshot);
+  absl::Status ResumeDirectLoad();
   void CompleteDirectLoad(SnapshotId snapshot, OnStored done);
   void Describe(SnapshotHeader& header) const;
   void Begin(const std::shared_ptr<SnapshotJob>& job);

@@ -199,6 +199,19 @@ absl::Status SnapshotStore::DropState(SnapshotHeader header) {
   return writer.ok() ? (*writer)->Commit() : writer.status();
 }
 
+absl::Status SnapshotStore::BeginDirectLoad(const SnapshotHeader& header) const {
+  std::string bytes;
+  SnapshotEncoder().Header(header, bytes);
+  return files_.ReplaceAtomically(LoadingPath(), bytes);
+}
+
+std::optional<SnapshotHeader> SnapshotStore::UnfinishedDirectLoad() const {
+  SnapshotDecoder decoder(LoadingPath());
+  decoder.Feed(files_.Read(LoadingPath()).value_or(""), [](std::string_view) { return absl::OkStatus(); })
+      .IgnoreError();
+  return decoder.has_header() ? std::optional(decoder.header()) : std::nullopt;
+}
+
 std::optional<SnapshotHeader> SnapshotStore::NewestHeader() const {
   const absl::StatusOr<std::vector<std::string>> names = files_.List(directory_);
   std::optional<SnapshotHeader> newest;

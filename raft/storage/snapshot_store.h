@@ -104,6 +104,12 @@ class SnapshotStore {
   // Writes a snapshot with this header and no state. It replaces any snapshot of the same index.
   absl::Status DropState(SnapshotHeader header);
 
+  // A direct load first puts the snapshot's header into a file of its own, which promises nothing. These three
+  // functions use only that file, so any thread may call them.
+  absl::Status BeginDirectLoad(const SnapshotHeader& header) const;
+  std::optional<SnapshotHeader> UnfinishedDirectLoad() const;
+  void EndDirectLoad() const { files_.Remove(LoadingPath()).IgnoreError(); }
+
  private:
   struct Verification {
     Index index;
@@ -114,6 +120,7 @@ class SnapshotStore {
   absl::StatusOr<std::string> ReadAndVerify(Verification& verification, uint64_t offset, uint64_t size) const;
   std::string ReceivedPathOf(Index index) const;
   std::string ReservePath() const { return directory_ + "/snapshot.reserve"; }
+  std::string LoadingPath() const { return directory_ + "/snapshot.loading"; }
   absl::Status RemoveFilesEndingWith(std::string_view suffix);
   void RememberSize(Index index);
   absl::Status RenameIntoPlace(const std::string& temporary, Index index);

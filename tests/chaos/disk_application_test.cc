@@ -283,10 +283,13 @@ TEST(Streams, LongLoadOfAnEmptyReceiverDoesNotRestartTheTransfer) {
   EXPECT_EQ(Survives({.voter_is_empty = true, .clients_write = false, .load_time = 10min}).saves, 1);
 }
 
-// Starts an empty voter, and cuts its power after so many events. Returns whether it had caught up by then.
-bool ReceiveWithCrash(uint64_t events, std::optional<uint64_t> room = {}) {
+enum class Trouble { kPowerFailure, kNewLeader };
+
+// Starts an empty voter with room for one snapshot, and causes trouble after so many events. Returns whether the voter
+// had caught up by then.
+bool ReceiveWith(Trouble trouble, uint64_t events) {
   Settings settings{.members_may_change = true, .has_cluster_id = true, .syncs_during_crash = 2, .chaos_duration = {}};
-  settings.snapshots = {.log_bytes = 100, .chunk_bytes = 8000, .retry = 100ms};
+  settings.snapshots = {.log_bytes = 5000, .keep_bytes = 3000, .chunk_bytes = 8000, .retry = 100ms};
   SimScheduler scheduler(1);
   SafetyChecker checker(scheduler, SimCluster::Ids(3));
   const auto application = sim::FactoryOf<CounterOnDisk<LargeCounter>>()(ProfileOf(settings));
@@ -295,17 +298,21 @@ bool ReceiveWithCrash(uint64_t events, std::optional<uint64_t> room = {}) {
   for (const int node : {0, 1}) cluster.Start(node);
   run_for(2s);
   for (int i = 0; i < 10; ++i) {
-    cluster.Propose(cluster.leader(), "increment", 1s, [](const absl::StatusOr<Applied>&) {});
+    cluster.Propose(cluster.leader(), std::string(1000, 'x'), 1s, [](const absl::StatusOr<Applied>&) {});
     run_for(20ms);
   }
   const Index goal = checker.highest_commit();
   bool was_done = true;
-  cluster.LimitSpaceForCopies(2, room);
+  cluster.LimitSpaceForCopies(2, LargeCounter::kPaddingBytes * 11 / 10);
+  cluster.SetCallFaults([](int, CheckedMachine::Call call) {
+    return SimCluster::CallFault{call == CheckedMachine::Call::kLoad ? 500ms : 0ms};
+  });
   cluster.Start(2);
   scheduler.AfterEvents(events, [&] {
     was_done = cluster.status(2).last_applied > goal;
-    cluster.Crash(2, SimDisk::Crash::kPower);
-    cluster.Start(2);
+    const int victim = trouble == Trouble::kPowerFailure ? 2 : cluster.leader();
+    cluster.Crash(victim, SimDisk::Crash::kPower);
+    cluster.Start(victim);
   });
   run_for(5s);
   EXPECT_GE(cluster.status(2).last_applied, goal) << events;
@@ -313,11 +320,15 @@ bool ReceiveWithCrash(uint64_t events, std::optional<uint64_t> room = {}) {
   return was_done;
 }
 
-TEST(EmptyReceiver, NeedsRoomForOneCopy) { ReceiveWithCrash(/*events=*/0, LargeCounter::kPaddingBytes * 11 / 10); }
+TEST(EmptyReceiver, SurvivesANewLeaderAtEveryStep) {
+  uint64_t events = 1;
+  while (!ReceiveWith(Trouble::kNewLeader, events) && !HasFailure()) ++events;
+  EXPECT_GT(events, 50u);
+}
 
 TEST(EmptyReceiver, SurvivesACrashAtEveryStep) {
   uint64_t events = 1;
-  while (!ReceiveWithCrash(events)) ++events;
+  while (!ReceiveWith(Trouble::kPowerFailure, events) && !HasFailure()) ++events;
   EXPECT_GT(events, 50u);
 }
 

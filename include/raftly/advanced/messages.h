@@ -141,7 +141,7 @@ struct AppendReply {
   // snapshot must cover the log at least up to this index.
   Index needed_snapshot = {};
   StateDigest digest = {};  // lets the leader compare the follower's state with its own; RaftCore ignores it
-  Index applied = {};       // the last entry that the follower's state machine has applied; RaftCore ignores it
+  Index applied = {};       // the last entry that the follower's state machine has applied
   // True if the follower's state machine is stalled or far behind. The leader then prefers other transfer targets.
   bool apply_stalled = false;
 

@@ -86,6 +86,9 @@ class Progress {
   // Handles the reply to a snapshot chunk. Returns true if the snapshot transfer is complete.
   bool ChunkAnswered(Time now, const PendingCall& call, const InstallSnapshotReply& reply);
   void EndSnapshot();
+  // Goes back to sending entries if the peer waits for a snapshot, but has applied all compacted entries. It has then
+  // finished loading the snapshot of an earlier leader, and may have no room for another.
+  void SkipNeedlessSnapshot(Index applied, const Log& log);
   // Makes the peer catch up from a snapshot that includes `index`. Call this when the leader cannot read the entries
   // that the peer needs.
   void SkipEntriesThrough(Index index) { skip_through_ = index; }
