@@ -3,7 +3,7 @@
 raftly_test(http_test PORTABLE_TOO
   SOURCES http/connect_error_test.cc http/http_client_test.cc http/http_server_test.cc http/https_test.cc http/limits_test.cc http/request_grammar_test.cc
           ../support/certificates.cc
-  LIBS raftly_http raftly_http_client raftly_listener absl::strings)
+  LIBS asio::asio raftly_http raftly_http_client raftly_listener absl::strings)
 
 raftly_test(kv_test
   SOURCES kv/command_test.cc kv/kv_service_test.cc kv/kv_store_test.cc kv/idempotency_table_test.cc kv/watch_test.cc

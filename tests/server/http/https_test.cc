@@ -3,12 +3,14 @@
 #include <gtest/gtest.h>
 
 #include <chrono>
+#include <future>
 #include <memory>
 #include <string>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "server/http/engine/event_loop.h"
 #include "server/http/engine/http_server.h"
 #include "server/http/engine/tls_context.h"
 #include "server/http/router.h"
@@ -185,6 +187,24 @@ TEST_F(Https, TimeoutEndsAReadThatWaitsToWrite) {
   const RawClient client(port(), /*receive_buffer=*/4096);
   client.Send(ClientHello());
   EXPECT_TRUE(client.AwaitReset());
+}
+
+TEST(HttpLoop, WokenStreamsFinishTheirWritesBeforeAllOthersBegin) {
+  constexpr int kStreams = 1000;
+  int begun = 0, finished = 0, most_at_once = 0;
+  std::promise<void> done;
+  HttpLoop loop;
+  const auto write = [&] {
+    most_at_once = std::max(most_at_once, ++begun - finished);
+    loop.Post([&] {
+      if (++finished == kStreams) done.set_value();
+    });
+  };
+  loop.Post([&] {
+    for (int i = 0; i < kStreams; ++i) loop.PostInTurn(write);
+  });
+  done.get_future().wait();
+  EXPECT_LT(most_at_once, kStreams / 10);
 }
 
 }  // namespace
