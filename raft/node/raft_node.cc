@@ -305,7 +305,8 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   ForwardQueue forward_queue_;
   ApplyWatchdog apply_watchdog_;
   IncomingCalls incoming_;
-  LogSizes log_sizes_;
+  // A state on disk limits the log by the free space, which needs a sample for each snapshot.
+  LogSizes log_sizes_{snapshots_->state_is_on_disk() ? config_.snapshots.log_bytes : 0};
   MemoryBudget memory_budget_{config_.core.self, config_.limits.memory_bytes};
   std::shared_ptr<SnapshotDriver> snapshot_driver_;
   Time started_at_;

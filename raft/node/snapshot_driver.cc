@@ -189,7 +189,7 @@ void SnapshotDriver::OnLogCompacted(LogCompacted compacted) {
 
 void SnapshotDriver::ApplyTurns(const std::set<NodeId>& waiting) {
   for (const auto& [peer, progress] : parts_.core.progress()) {
-    if (progress.state() == Progress::State::kReplicate && !waiting.contains(peer)) turns_.OnDelivered(peer);
+    if (progress.match() >= parts_.core.log().base().index && !progress.NeededSnapshot()) turns_.OnDelivered(peer);
   }
   if (!cancel_stream_) return;
   const absl::Status status = turns_.CheckMayContinue(*reader_, waiting, parts_.core.configuration(), Now());

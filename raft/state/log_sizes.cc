@@ -11,8 +11,8 @@ void LogSizes::Append(const Entries& entries) {
   while (!samples_.empty() && samples_.back().index >= entries.front().index) samples_.pop_back();
   for (const Entry& entry : entries) {
     total_ += Wal::MaxEncodedSize(std::nullopt, absl::MakeConstSpan(&entry, 1));
-    // To save memory, thin out the size samples to about one per kResolution bytes of log.
-    if (samples_.size() > 1 && total_ - samples_[samples_.size() - 2].total < kResolution) samples_.pop_back();
+    // To save memory, thin out the size samples to about one per resolution_ bytes of log.
+    if (samples_.size() > 1 && total_ - samples_[samples_.size() - 2].total < resolution_) samples_.pop_back();
     samples_.push_back({entry.index, total_});
   }
 }

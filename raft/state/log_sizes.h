@@ -1,6 +1,7 @@
 // Tracks the size of the log in bytes, because SnapshotPolicy counts bytes while the core counts entries.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <deque>
 
@@ -10,6 +11,11 @@ namespace raftly {
 
 class LogSizes {
  public:
+  LogSizes() = default;
+  // Uses a finer resolution than kResolution, unless `resolution` is 0.
+  explicit LogSizes(uint64_t resolution)
+      : resolution_(resolution == 0 ? kResolution : std::min(resolution, kResolution)) {}
+
   // The precision of this class's results, in bytes. To save memory, the log's size is not recorded after every entry,
   // but only when it has grown by about this much.
   static constexpr uint64_t kResolution = uint64_t{64} << 10;
@@ -32,6 +38,7 @@ class LogSizes {
   };
 
   std::deque<Sample> samples_;  // ordered by index
+  uint64_t resolution_ = kResolution;
   uint64_t total_ = 0;
   // Where the newest snapshot ends: its last index, and the number of log bytes appended up to there.
   Sample snapshot_;

@@ -33,8 +33,7 @@ bool StreamTurns::OnEnded(const NodeId& reader, bool export_failed, Time now) {
   if (reader.empty()) return false;
   turn_at_[reader] = now + pause_;
   failed_.insert(reader);
-  failed_exports_ = export_failed ? failed_exports_ + 1 : 0;
-  if (failed_exports_ < max_failed_exports_) return false;
+  if (!export_failed || ++failed_exports_ < max_failed_exports_) return false;
   // The export may fail on every node. Leadership then moves less and less often.
   failed_exports_ = 0;
   max_failed_exports_ *= 2;

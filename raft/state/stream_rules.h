@@ -34,7 +34,9 @@ class StreamTurns {
 
   // Returns whether this node should transfer leadership. The stream counts as failed until OnDelivered().
   bool OnEnded(const NodeId& reader, bool export_failed, Time now);
-  void OnDelivered(const NodeId& peer) { failed_.erase(peer); }
+  void OnDelivered(const NodeId& peer) {
+    if (failed_.erase(peer) > 0) failed_exports_ = 0;
+  }
 
  private:
   bool ComesFirst(const NodeId& peer, const Configuration& members) const;
@@ -42,7 +44,7 @@ class StreamTurns {
   const Duration pause_;
   std::map<NodeId, Time> turn_at_;
   std::set<NodeId> failed_;
-  uint64_t failed_exports_ = 0;  // in a row
+  uint64_t failed_exports_ = 0;  // since the last delivery
   uint64_t max_failed_exports_ = 3;
 };
 

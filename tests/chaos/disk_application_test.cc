@@ -278,6 +278,18 @@ TEST(Streams, FailedSaveIsRepeatedAndThenLeftToAnotherLeader) {
   EXPECT_EQ(Survives({.failed_saves = 1000}).saves, 4);
 }
 
+TEST(Streams, StreamsOfALearnerDoNotHideThatSaveKeepsFailing) {
+  Survives({.reader = Reader::kSlowLearner,
+            .voter_returns_after = 2s,
+            .voter_is_empty = true,
+            .save_time = 18s,
+            .failed_saves = 1000});
+}
+
+TEST(Streams, LogForALoadingPeerDoesNotFillTheDisk) {
+  Survives({.reader = Reader::kSlowLearner, .voter_is_empty = true, .load_time = 40s, .leader_space = 8000});
+}
+
 TEST(Streams, LongLoadOfAnEmptyReceiverDoesNotRestartTheTransfer) {
   EXPECT_EQ(Survives({.voter_is_empty = true, .load_time = 50s}).saves, 1);
   EXPECT_EQ(Survives({.voter_is_empty = true, .clients_write = false, .load_time = 10min}).saves, 1);
