@@ -25,7 +25,7 @@ namespace {
 
 constexpr mode_t kFileMode = 0600;
 constexpr mode_t kDirectoryMode = 0700;
-constexpr size_t kZeroBlock = size_t{64} << 10;
+constexpr size_t kZeroBlock = size_t{256} << 10;
 constexpr char kLockedPayload[] = "raftly/locked";
 constexpr size_t kSampleBytes = 32;
 
