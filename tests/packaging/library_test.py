@@ -329,7 +329,7 @@ class CheckoutTest(ProjectTest):
             run(*configure, f"-DRAFTLY_COMPONENTS={component}")
 
     def test_lab_needs_no_libraries_of_the_server(self):
-        needed = SIMULATOR_LIBRARIES | {"OpenSSL", "asio", "nlohmann_json"}
+        needed = SIMULATOR_LIBRARIES | {"OpenSSL", "PkgConfig", "asio", "nlohmann_json"}
         run(*self.configure(ROOT, "-DRAFTLY_BUILD_SERVER=OFF", *only(needed)))
         commands = run("ninja", "-C", self.home / "build", "-t", "commands", "raftly-lab", "raftly-sim", "raftly-scenarios")
         self.assertNotRegex(commands, r"grpc|httplib|protobuf|prometheus")
