@@ -47,7 +47,9 @@ absl::Status WithCure(absl::Status error, const Cure& cure) {
     const auto& [id, member] = one;
     return Json{{"id", id}, {"peer", member.peer_address}, {"client", member.client_address}};
   });
-  error.SetPayload(kCurePayload, absl::Cord(Dump(json)));
+  // With a temporary string, clang 19 would call a constructor that an Abseil built by g++ lacks.
+  const std::string payload = Dump(json);
+  error.SetPayload(kCurePayload, absl::Cord(payload));
   return error;
 }
 
