@@ -22,7 +22,7 @@ class OpenRequests {
   struct Request {
     Time deadline() const { return key.first; }
 
-    // Unavailable promises that a request had no effect. A write that is under way cannot promise that.
+    // Unavailable promises that a request had no effect. A write that is in progress cannot promise that.
     absl::Status Explain(const absl::Status& why) const {
       if (access == Access::kRead || !absl::IsUnavailable(why)) return why;
       const std::string message(why.message()), unknown = "; the outcome is unknown";

@@ -124,7 +124,7 @@ class SimExecutor : public EventLoop {
     clock_.offset += shown - Now();
     return clock_;
   }
-  // Makes the running task take this much longer. What it posts from now on arrives only afterwards. Does nothing
+  // Makes the running task take this much longer. Tasks that it posts from now on arrive afterwards. Does nothing
   // unless
   // a task of this executor calls it.
   void BlockFor(Duration time);

@@ -188,8 +188,9 @@ class Node {
 // new state machine, and let the other nodes join with empty directories. The new cluster has a new id, so it refuses
 // the nodes of the old one. It also refuses old request ids whose results it does not know.
 //
-// They block, and need a new `machine`. If one is interrupted, no node starts in the directory until the call
-// has been repeated. They fail with FailedPrecondition if a node is running, or if the data is another application's.
+// They block, and need a new `machine`. Repeat an interrupted call: once it has opened the state, no node starts in the
+// directory until then. They fail with FailedPrecondition if a node is running, or if the data is another
+// application's.
 
 // Restores a file that Node::Backup has written. Fails with AlreadyExists if `options.directory` holds a node's data,
 // and with DataLoss if the backup is damaged.

@@ -11,7 +11,7 @@
 // - Validate a command before you propose it, because one that makes Apply fail stops every node.
 // - Refuse wrong contents, such as an overdraft, in the result. All versions of your program must agree on that.
 // - Stop on a command or a snapshot of an unknown type or version. Newer nodes execute it, so a node that refused it
-//   would have a different state for ever. See "Upgrade your application" in docs/library.md.
+//   would have a different state forever. See "Upgrade your application" in docs/library.md.
 #pragma once
 
 #include <cstddef>

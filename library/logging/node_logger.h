@@ -16,7 +16,7 @@ namespace raftly {
 
 class NodeLogger : public NodeObserver {
  public:
-  // What the logger needs to tell the user how to cure a problem.
+  // With these settings, the logger tells the user how to cure a problem.
   struct Advice {
     NodeId self = {};
     std::map<NodeId, Member> given = {};  // the addresses in the user's settings

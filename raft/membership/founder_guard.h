@@ -14,8 +14,7 @@ class FounderGuard {
   explicit FounderGuard(bool may_found) : may_found_(may_found) {}
 
   // Whether a request that the node has rejected shows that it has founded a second cluster. The node then refuses
-  // clients
-  // for as long as it runs, because the first cluster also stops calling when it replaces or removes the node.
+  // clients for as long as it runs, because the first cluster also stops calling when it replaces or removes the node.
   // `last` is the last index of the node's log.
   bool ShowsSecondCluster(const MessageHeader& header, const Identity& own, const Members& members, Index last) const {
     if (!may_found_ || last >= kLowestRestoredIndex || members.nodes.size() != 1) return false;

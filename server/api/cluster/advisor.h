@@ -10,7 +10,7 @@ namespace raftly {
 
 std::string ShellQuoted(const std::string& argument);
 
-// What this node's flags say about the cluster.
+// Builds commands from the addresses and security settings in this node's flags.
 struct Advisor {
   // Returns a call of raftly-client that goes to some of `members`, or of raftly-server -recover. Requires: the cure
   // does not start a node.
