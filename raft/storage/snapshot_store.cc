@@ -38,9 +38,12 @@ std::optional<Index> IndexOf(std::string_view name) {
   return Index{index};
 }
 
-// The file may become the reserve again. If it kept an unreadable block, every later snapshot would fail there too.
+// Writes to a file that may become the reserve again. On a full disk, the file keeps its space, which the log would
+// otherwise take. After any other error it is emptied, because an unreadable block would fail every later snapshot too.
 absl::Status WriteOrRelease(File& file, uint64_t offset, std::string_view data) {
-  absl::Status status = file.WriteAt(offset, data);
+  // Only Reserve() tells a full disk from a broken one.
+  absl::Status status = file.Reserve(offset, offset + data.size());
+  if (status.ok()) status = file.WriteAt(offset, data);
   if (!status.ok() && !absl::IsResourceExhausted(status)) file.Truncate(0).IgnoreError();
   return status;
 }
@@ -384,9 +387,6 @@ absl::Status SnapshotStore::Receiver::Append(uint64_t offset, std::string_view b
   }
   status_ = decoder_.Feed(bytes, [](std::string_view) { return absl::OkStatus(); });
   if (status_.ok() && decoder_.has_header()) status_ = decoder_.CheckIndex(index_);
-  // Call Reserve() first to detect a full disk. An error from WriteAt() would not tell us whether the disk is full or
-  // broken.
-  if (status_.ok()) status_ = file_->Reserve(offset_, offset_ + bytes.size());
   if (status_.ok()) status_ = WriteOrRelease(*file_, offset_, bytes);
   if (status_.ok()) offset_ += bytes.size();
   if (status_.ok() && offset_ >= sync_started_to_ + kBeginSyncEvery) {

@@ -226,6 +226,24 @@ TEST_F(Reception, FullDiskReceivesIntoTheReserveEvenAfterAnAbortedTransfer) {
   EXPECT_NE(files_.Contents("data/snapshot.reserve"), "");
 }
 
+// The log would take any space that is free even for a moment.
+TEST_F(Reception, SnapshotThatDoesNotFitNeverFreesTheReserve) {
+  files_.capacity = 2000;
+  SnapshotStore store(files_, kDirectory, /*sync=*/true, /*reserve_bytes=*/2000);
+  ASSERT_TRUE(store.Open().ok());
+  const auto log = *files_.Open("data/log");
+
+  auto receiver = *store.Receive(Index{9});
+  EXPECT_EQ(receiver->Append(0, bytes_).code(), absl::StatusCode::kResourceExhausted);
+  EXPECT_FALSE(log->Reserve(0, 1).ok());
+  receiver.reset();
+
+  const auto writer = *store.Create(HeaderAt(5));
+  ASSERT_TRUE(writer->Append(bytes_).ok());
+  EXPECT_EQ(writer->Commit().code(), absl::StatusCode::kResourceExhausted);
+  EXPECT_FALSE(log->Reserve(0, 1).ok());
+}
+
 TEST_F(Reception, ReserveDoesNotClaimSpaceDuringATransfer) {
   files_.capacity = 3500;
   SnapshotStore store(files_, kDirectory, /*sync=*/true, /*reserve_bytes=*/2000);

@@ -170,7 +170,7 @@ class FaultyFiles : public FileSystem {
       if (files_.enospc_on_write && !files_.fail_syncs)
         return absl::ResourceExhaustedError("write: No space left on device");
       ++files_.writes;
-      if (absl::Status status = Grow(offset + data.size()); !status.ok()) return status;
+      if (absl::Status status = Grow(offset + data.size()); !status.ok()) return PermanentError(status);
       node_->current.replace(offset, data.size(), data);
       node_->dirty.replace(offset, data.size(), std::string(data.size(), 1));
       return absl::OkStatus();

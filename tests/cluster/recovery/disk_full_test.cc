@@ -113,11 +113,8 @@ TEST(FullDisk, OnAllNodesAllowsElectionsReadsAndDeletes) {
   cluster.Kill(dead);
   const int other = dead % 3 + 1;
   EXPECT_TRUE(Eventually([&] { return cluster.Delete(other, "key1").status == 200; }));
+  EXPECT_TRUE(Eventually([&] { return cluster.Put(other, "key1", "x").status == 507; }));
   EXPECT_EQ(cluster.Get(other, "key1").status, 404);
-  // The deletes may have made room for a few writes.
-  EXPECT_TRUE(
-      Eventually([&] { return cluster.Put(other, "key" + std::to_string(++written), kLargeValue).status == 507; }));
-  EXPECT_EQ(cluster.Get(other, "key" + std::to_string(written)).status, 404);
 }
 
 }  // namespace
