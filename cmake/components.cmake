@@ -57,6 +57,8 @@ macro(raftly_find_asio)
     set(asio_FOUND TRUE)
     add_library(asio::asio INTERFACE IMPORTED)
     target_include_directories(asio::asio INTERFACE ${asio_INCLUDE_DIR})
+    # Asio 1.22 does not notice that clang supports the coroutines of libstdc++.
+    target_compile_definitions(asio::asio INTERFACE $<$<CXX_COMPILER_ID:Clang>:ASIO_HAS_CO_AWAIT=1>)
   endif()
 endmacro()
 
