@@ -31,6 +31,9 @@ class Recorder : public Trace {
   void OnArrived(uint64_t number) override {
     if (!brief_) Trace::OnArrived(number);
   }
+  void OnOutput(int node, const Output& output, const RaftCore& core) override {
+    if (!brief_) Trace::OnOutput(node, output, core);
+  }
   void OnStep(int node, const RaftCore& core) override {
     if (!brief_) Trace::OnStep(node, core);
   }

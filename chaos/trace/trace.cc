@@ -120,6 +120,7 @@ void Trace::OnProcess(int node, Process what, Cause cause, const std::string& wh
 void Trace::OnRecovered(int node, const Wal::OpenResult& opened) {
   Node& known = of(node);
   known.core = {};
+  known.deferred_commit.reset();
   known.base = opened.base;
   known.last = known.durable = opened.entries.empty() ? opened.base.index : opened.entries.back().index;
   known.term = known.durable_term = opened.hard_state.term;
@@ -130,6 +131,11 @@ void Trace::OnRecovered(int node, const Wal::OpenResult& opened) {
                               {field::kBase, {opened.base.index.value, opened.base.term.value}},
                               {field::kEntries, ListOf(opened.entries, describe_)},
                               {field::kTornBytes, opened.torn_tail ? opened.torn_tail->bytes : 0}});
+}
+
+void Trace::OnOutput(int node, const Output& output, const RaftCore&) {
+  of(node).installs_snapshot = std::ranges::any_of(
+      output.events, [](const CoreEvent& event) { return std::holds_alternative<SnapshotInstalled>(event); });
 }
 
 void Trace::OnCoreEvent(int node, const CoreEvent& event) {
@@ -165,7 +171,12 @@ void Trace::OnCoreEvent(int node, const CoreEvent& event) {
                           {field::kEntryCount, cut->entries},
                           {field::kLeader, cut->leader}});
   } else if (const auto* commit = std::get_if<CommitAdvanced>(&event)) {
-    Add(EventType::kCommit, {{field::kNode, id(node)}, {field::kIndex, commit->commit.value}});
+    // Until OnStep(), the trace still shows the entries that a snapshot replaces. They must not appear as committed.
+    if (of(node).installs_snapshot) {
+      of(node).deferred_commit = commit->commit;
+    } else {
+      Add(EventType::kCommit, {{field::kNode, id(node)}, {field::kIndex, commit->commit.value}});
+    }
     if (!ended_) summary_.committed = std::max(summary_.committed, commit->commit.value);
   } else if (const auto* installed = std::get_if<SnapshotInstalled>(&event)) {
     const LogPosition at = installed->last_included;
@@ -270,6 +281,9 @@ void Trace::OnStep(int node, const RaftCore& core) {
     Add(EventType::kTerm, {{field::kNode, id(node)}, {field::kTerm, core.term().value}});
   }
   NoteLog(node, core.log());
+  if (const auto commit = std::exchange(of(node).deferred_commit, std::nullopt)) {
+    Add(EventType::kCommit, {{field::kNode, id(node)}, {field::kIndex, commit->value}});
+  }
   NoteConfiguration(node, core);
   NoteDurable(node, core);
 }

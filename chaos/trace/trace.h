@@ -127,6 +127,7 @@ class Trace : public SimObserver {
   void OnLost(uint64_t number, Lost why) override;
   void OnProcess(int node, Process what, Cause cause, const std::string& why) override;
   void OnRecovered(int node, const Wal::OpenResult& opened) override;
+  void OnOutput(int node, const Output& output, const RaftCore& core) override;
   void OnCoreEvent(int node, const CoreEvent& event) override;
   void OnStep(int node, const RaftCore& core) override;
   void OnSnapshotTaken(int node, LogPosition at) override;
@@ -161,6 +162,8 @@ class Trace : public SimObserver {
     NodeId durable_vote;
     std::optional<Configuration> members;  // the node's cluster configuration; nullopt until the node first starts
     Fields core;                           // the fields of the node's latest "core" event
+    bool installs_snapshot = false;        // the core's latest output reports an installed snapshot
+    std::optional<Index> deferred_commit;  // a commit index that OnStep() has yet to add
   };
 
   struct KnownEntry {

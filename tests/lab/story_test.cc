@@ -3,10 +3,12 @@
 
 #include <gmock/gmock.h>
 
+#include <map>
 #include <regex>
 
 #include "absl/strings/str_cat.h"
 #include "chaos/story/comparison.h"
+#include "chaos/trace/replayed_cluster.h"
 #include "chaos/trace/wording.h"
 #include "lab/course/catalogue.h"
 #include "lab/run/experiment_runner.h"
@@ -68,6 +70,25 @@ TEST(Story, CountsDeletedEntriesThatAreTooManyToShow) {
   const StoryStep step = Compared("snapshot-conflict").on.story.steps.back();
   EXPECT_THAT(step.text, HasSubstr("n3 deletes 8 writes"));
   EXPECT_THAT(step.nodes[2].removed, ElementsAre(testing::Field(&ShownEntry::text, "8 entries")));
+}
+
+// A step may end after any event, so the test checks the state after each of them.
+TEST(Story, ProtectedRunsNeverShowDifferentEntriesAsCommittedAtOneIndex) {
+  for (const Incident& incident : Incidents()) {
+    const LabResult result = RunExperiment(incident.document.experiment);
+    ReplayedCluster view(incident.document.experiment);
+    std::map<uint64_t, uint64_t> committed_terms;  // by index
+    for (const TraceEvent& event : result.events) {
+      view.Apply(event);
+      if (!event.Has(field::kNode)) continue;
+      const NodeView& node = view.node(event.Get(field::kNode));
+      for (const ViewEntry& entry : node.log) {
+        if (entry.index > node.commit) break;
+        ASSERT_EQ(entry.term, committed_terms.try_emplace(entry.index, entry.term).first->second)
+            << incident.name << ": index " << entry.index << " of " << node.id << " after event " << event.position;
+      }
+    }
+  }
 }
 
 TEST(Story, FoldsRepetitionsAndKeepsTheHighlightedEntryInSight) {
