@@ -1,8 +1,7 @@
 #include "library/directory.h"
 
-#include <utility>
-
 #include <algorithm>
+
 #include "raft/machine/file_storage.h"
 #include "raft/storage/data_directory.h"
 
@@ -48,8 +47,8 @@ absl::Status RemoveMarkerOfNewState(FileSystem& files, const std::string& data_d
   return files.Remove(MarkerOfNewState(data_dir));
 }
 
-absl::StatusOr<std::unique_ptr<FileLock>> OpenState(std::shared_ptr<FileSystem> files, const std::string& data_dir,
-                                                    RawStateMachine& machine) {
+absl::StatusOr<std::unique_ptr<FileLock>> OpenState(const std::shared_ptr<FileSystem>& files,
+                                                    const std::string& data_dir, RawStateMachine& machine) {
   const std::string directory = StateDirectory(data_dir);
   if (absl::Status status = files->CreateDirectory(directory); !status.ok()) return status;
   absl::StatusOr<std::unique_ptr<FileLock>> lock = files->Lock(directory);

@@ -32,7 +32,7 @@ absl::Status RemoveMarkerOfNewState(FileSystem& files, const std::string& data_d
 
 // Creates and locks the directory for the state machine's files, and opens the machine. The lock keeps a second node
 // from touching these files, so hold it for as long as the machine is in use.
-absl::StatusOr<std::unique_ptr<FileLock>> OpenState(std::shared_ptr<FileSystem> files, const std::string& data_dir,
-                                                    RawStateMachine& machine);
+absl::StatusOr<std::unique_ptr<FileLock>> OpenState(const std::shared_ptr<FileSystem>& files,
+                                                    const std::string& data_dir, RawStateMachine& machine);
 
 }  // namespace raftly

@@ -479,7 +479,7 @@ void RunningNode::BeginRead(Freshness freshness, Duration timeout, Callback<absl
 
 absl::Status RunningNode::RunRead(Freshness freshness, absl::FunctionRef<void()> read, Duration timeout) {
   return Wait<absl::Status>([&](Callback<absl::Status> done) {
-    BeginRead(freshness, timeout, [this, read, done = std::move(done)](const absl::Status& status) mutable {
+    BeginRead(freshness, timeout, [read, done = std::move(done)](const absl::Status& status) mutable {
       done(status.ok() ? CallUserCode("the function of Read", read) : status);
     });
   });

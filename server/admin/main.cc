@@ -139,7 +139,7 @@ GrpcErrorHandler GrpcErrorsTo(const Logger& log) {
 absl::Status CheckFirstAddresses(FileSystem& files, const Options& options) {
   if (options.join || !options.restore.empty() || files.Read(options.data_dir + "/identity").ok())
     return absl::OkStatus();
-  const absl::Status usable = CheckFirstMembers(FirstMembers(options), AddressForm::kHostAndPort);
+  absl::Status usable = CheckFirstMembers(FirstMembers(options), AddressForm::kHostAndPort);
   if (usable.ok()) return usable;
   return absl::InvalidArgumentError(absl::StrCat(
       usable.message(),
