@@ -59,6 +59,10 @@ macro(raftly_find_asio)
     target_include_directories(asio::asio INTERFACE ${asio_INCLUDE_DIR})
     # Asio 1.22 does not notice that clang supports the coroutines of libstdc++.
     target_compile_definitions(asio::asio INTERFACE $<$<CXX_COMPILER_ID:Clang>:ASIO_HAS_CO_AWAIT=1>)
+    if(RAFTLY_SANITIZE MATCHES thread)
+      # g++ warns that ThreadSanitizer ignores Asio's memory fences. That cannot hide a race.
+      target_compile_options(asio::asio INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-tsan>)
+    endif()
   endif()
 endmacro()
 
