@@ -323,7 +323,10 @@ NodeReport NodeReporter::Report() {
   report.peers = DescribePeers(now, status);
   report.lost_directory = status.lost_directory;
   report.second_cluster = status.second_cluster;
-  if (follows && status.ready && status.members->nodes.contains(options_.id))
+  // A leader relies on its followers' reports only once, because a report may be older than a change of its address.
+  const bool reached_as_leader =
+      reached_at_.empty() && health != nullptr && health->leader_id == options_.id && health->leader_reached;
+  if ((follows || reached_as_leader) && status.ready && status.members->nodes.contains(options_.id))
     reached_at_ = status.members->nodes.at(options_.id).peer_address;
   report.grpc = reached_at_.empty() ? ToString(OwnGrpcAddress(options_)) : reached_at_;
   if (!status.file_damage.empty()) file_damaged_at_ = now;
@@ -338,7 +341,7 @@ NodeReport NodeReporter::Report() {
   report.failed = DescribeFailures(reading);
   if (std::exchange(checked_term_, status.term) != status.term) leader_unreachable_since_ = kNever;
   leader_unreachable_since_ = leader_unreachable ? std::min(leader_unreachable_since_, now) : kNever;
-  report.leader_unreachable_ms = MsSince(leader_unreachable_since_, now);
+  if (leader_unreachable) report.leader_unreachable_ms = std::max<int64_t>(1, MsSince(leader_unreachable_since_, now));
 
   report.disk.stalled_ms = MsSince(disk_busy_since_, now);
   if (const Reading& before = ReadingBefore(now, kSyncPeriod); reading.syncs - before.syncs >= kMinSyncs) {

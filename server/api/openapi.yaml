@@ -2384,7 +2384,7 @@ components:
         usable_memory_bytes: { type: integer, minimum: 0, description: 'of the machine, or of the control group' }
         lost_directory: { type: boolean, description: 'the node is empty, and peers address it as an older data directory' }
         second_cluster: { type: boolean, description: 'the node refuses clients, because it seems to have founded a second cluster' }
-        grpc: { type: string, description: 'where a leader has last reached this process, or else the address from its flags' }
+        grpc: { type: string, description: 'where a peer has last reached this process, or else the address from its flags' }
         peers:
           type: array
           items: { $ref: '#/components/schemas/PeerReport' }

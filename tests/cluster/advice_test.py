@@ -183,6 +183,17 @@ class Advice(Machines):
         self.assertNotIn("command", problem)
         self.assertIn("10.0.0.3:7001", problem["evidence"])
 
+    def test_outdated_flags_of_a_node_that_has_only_led_yield_no_command(self):
+        self.start_alone()
+        self.stop(1)
+        self.start(1, "-peers=node1=10.0.0.5:7001")
+        for i in (2, 3):
+            self.start(i, JOIN)
+        self.await_voters(THREE)
+        self.wait_for(lambda: request(1, "GET", "/api/health")[1].get("grpc") == "10.0.0.1:7001")
+        self.wait_for(lambda: request(2, "POST", "/api/cluster/chaos/isolate", {"node": "node1"})[0] == 200)
+        self.assertNotIn("command", self.problem(2, "not_acknowledging", "evidence"))
+
     # ---- Refusals
 
     def test_refused_changes_of_the_members(self):

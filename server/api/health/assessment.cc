@@ -298,7 +298,9 @@ class Assessment {
   // acknowledge entries, because it does that on connections that the leader has opened.
   void CheckLinkToLeader(const NodeReport& report) {
     const NodeId& leader = health_.leader_id;
-    if (report.leader_id != leader || report.leader_unreachable_ms < std::max(kConnectToLeaderMs, limit_ms_)) return;
+    if (report.id == leader || report.leader_id != leader) return;
+    health_.leader_reached |= report.leader_unreachable_ms == 0;
+    if (report.leader_unreachable_ms < std::max(kConnectToLeaderMs, limit_ms_)) return;
     Add({.kind = "leader_unreachable",
          .node = report.id,
          .since_ms = Ago(report.leader_unreachable_ms),

@@ -58,6 +58,7 @@ struct ClusterHealth {
   std::vector<MemberHealth> nodes = {};
   ClientActivity clients = {};
   std::string cluster_id = {};  // empty if the assessing node does not know it yet
+  bool leader_reached = false;  // a follower is connected to the leader's stored address; not a part of the JSON
 };
 
 std::string ToJson(const ClusterHealth& health);

@@ -138,7 +138,7 @@ struct NodeReport {
   ProcessReport process = {};
   bool lost_directory = false;  // see NodeStatus
   bool second_cluster = false;  // see NodeStatus
-  // The gRPC address at which a leader has last reached this process. Before that, the address from its flags.
+  // The gRPC address at which a peer has last reached this process. Before that, the address from its flags.
   std::string grpc = {};
 
   bool operator==(const NodeReport&) const = default;
