@@ -89,18 +89,20 @@ void MembershipNemesis::Reconcile() {
 }
 
 // Asks the leader to let `node`, which lost its data, rejoin with an empty data directory. The request may fail, so
-// Reconcile() repeats it until the node may vote again.
+// Reconcile() repeats it until the node may vote again. Replacing a learner once more restarts its catch-up. That is a
+// fault, so it ends with Stop().
 void MembershipNemesis::Replace(int node) {
   const int leader = cluster_.leader();
   if (leader < 0 || leader == node || cluster_.paused(leader)) return;
   const NodeId id = cluster_.id(node);
+  const std::string to_keep = stopped_ && cluster_.up(node) ? cluster_.status(node).incarnation : "";
   cluster_.ChangeMembers(
       leader,
-      [id](const Members& now) -> absl::StatusOr<Members> {
+      [id, to_keep](const Members& now) -> absl::StatusOr<Members> {
         const auto known = now.nodes.find(id);
         if (known == now.nodes.end()) return absl::FailedPreconditionError("the node is no longer a member");
         const bool learns = now.configuration.learners.contains(id);
-        if (learns && known->second.incarnation.empty())
+        if (learns && (known->second.incarnation.empty() || known->second.incarnation == to_keep))
           return absl::FailedPreconditionError("the node has already been replaced");
         return ReplaceMember(now, id, id, {});
       },

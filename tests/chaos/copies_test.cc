@@ -5,6 +5,7 @@
 #include <string>
 
 #include "chaos/kv/kv_simulation.h"
+#include "chaos/sim/membership_nemesis.h"
 #include "tests/support/mutation.h"
 
 namespace raftly {
@@ -151,6 +152,21 @@ TEST_F(Copies, ACloneStopsWhileThereIsNoLeader) {
   RunFor(3s);
   EXPECT_EQ(cluster_.clones_stopped(), 1);
   Put("after");
+}
+
+TEST_F(Copies, AfterTheFaultsTheOperatorLetsASlowReplacementFinish) {
+  Settings impatient = CopySettings();
+  impatient.change_every = 500ms;
+  MembershipNemesis nemesis(scheduler_, cluster_, impatient, /*seed=*/1);
+  nemesis.Begin();
+  nemesis.Stop();
+  Kill(copied_);
+  cluster_.LoseDirectory(copied_);
+  cluster_.disk(copied_).SetExtraLatency(2s);
+  cluster_.Start(copied_);
+  RunFor(60s);
+  EXPECT_TRUE(cluster_.status(copied_).may_vote);
+  EXPECT_EQ(ToString(cluster_.status(leader_).members->configuration), "n1,n2,n3");
 }
 
 }  // namespace
