@@ -323,7 +323,8 @@ NodeReport NodeReporter::Report() {
   report.peers = DescribePeers(now, status);
   report.lost_directory = status.lost_directory;
   report.second_cluster = status.second_cluster;
-  // A leader relies on its followers' reports only once, because a report may be older than a change of its address.
+  // A leader learns from its followers that its stored address works. It does so only for its first address, because
+  // after a change their reports may still refer to the old one.
   const bool reached_as_leader =
       reached_at_.empty() && health != nullptr && health->leader_id == options_.id && health->leader_reached;
   if ((follows || reached_as_leader) && status.ready && status.members->nodes.contains(options_.id))
@@ -341,6 +342,7 @@ NodeReport NodeReporter::Report() {
   report.failed = DescribeFailures(reading);
   if (std::exchange(checked_term_, status.term) != status.term) leader_unreachable_since_ = kNever;
   leader_unreachable_since_ = leader_unreachable ? std::min(leader_unreachable_since_, now) : kNever;
+  // Report at least 1 ms, because 0 means that this node is connected.
   if (leader_unreachable) report.leader_unreachable_ms = std::max<int64_t>(1, MsSince(leader_unreachable_since_, now));
 
   report.disk.stalled_ms = MsSince(disk_busy_since_, now);
