@@ -35,9 +35,9 @@ class File {
   // Never retry a failed WriteAt() or Sync(), because the kernel may have dropped unwritten data. For this reason, both
   // functions treat even a full disk as a permanent error and return Internal.
   virtual absl::Status WriteAt(uint64_t offset, std::string_view data) = 0;
-  // Allocates disk space for the range [from, to), so that later writes there cannot fail because the disk is full. The
-  // range then reads as zeros. If there is no space, returns ResourceExhausted and leaves the size of the file
-  // unchanged.
+  // Allocates disk space for the range [from, to), so that later writes there cannot fail because the disk is full. New
+  // bytes read as zeros; old bytes in the range may be kept or zeroed. If there is no space, returns ResourceExhausted
+  // and leaves the size of the file unchanged.
   virtual absl::Status Reserve(uint64_t from, uint64_t to) = 0;
   virtual absl::Status Truncate(uint64_t size) = 0;
   // Begins to write the range [from, to) to the disk, so that the next Sync takes less time. Sync reports any errors.

@@ -159,7 +159,9 @@ class PosixFile : public File {
     if (fstat(fd_.get(), &info) != 0) return ErrorAt(path_, "stat");
     const auto before = static_cast<uint64_t>(info.st_size);
     shortened_ |= before < size_;
-    absl::Status status = Allocate(from, to);
+    // Skip the space that the file has already, unless it has holes. A full XFS refuses to allocate it a second time.
+    if (static_cast<uint64_t>(info.st_blocks) * 512 >= before) from = std::max(from, before);
+    absl::Status status = from < to ? Allocate(from, to) : absl::OkStatus();
     if (status.ok()) size_ = std::max(size_, to);
     if (status.ok() || !absl::IsResourceExhausted(status)) return status;
     // A failed allocation may still have enlarged the file. Restore the old size, so other files can use the space.

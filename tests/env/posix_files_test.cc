@@ -1,6 +1,7 @@
 // Tests PosixFileSystem with real files in a temporary directory.
 #include "raft/env/posix_files.h"
 
+#include <fcntl.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
@@ -23,6 +24,15 @@ extern "C" int fsync(int fd) {
   std::error_code error;
   synced_paths.push_back(std::filesystem::read_symlink("/proc/self/fd/" + std::to_string(fd), error).string());
   return static_cast<int>(syscall(SYS_fsync, fd));
+}
+
+// A full XFS refuses every allocation, even of a range that is allocated already.
+static bool xfs_is_full = false;
+
+extern "C" int fallocate(int fd, int mode, off_t offset, off_t len) {
+  if (!xfs_is_full) return static_cast<int>(syscall(SYS_fallocate, fd, mode, offset, len));
+  errno = ENOSPC;
+  return -1;
 }
 
 namespace raftly {
@@ -135,6 +145,25 @@ TEST_F(PosixFiles, ReservedSpaceIsZeroAndAllocated) {
   struct stat info {};
   ASSERT_EQ(stat(Path("log").c_str(), &info), 0);
   EXPECT_GE(static_cast<uint64_t>(info.st_blocks) * 512, kSize);
+}
+
+TEST_F(PosixFiles, ReservedSpaceCanBeReservedAgainOnAFullXfs) {
+  ASSERT_TRUE(Open("reserve")->Reserve(0, 1 << 20).ok());
+  xfs_is_full = true;
+  EXPECT_EQ(Open("reserve")->Reserve(0, 1 << 20), absl::OkStatus());
+  EXPECT_EQ(Open("reserve")->Reserve(100, 200), absl::OkStatus());
+  xfs_is_full = false;
+}
+
+// A copy of a data directory may have holes where the original had reserved space.
+TEST_F(PosixFiles, ReserveFillsHoles) {
+  auto file = Open("reserve");
+  ASSERT_TRUE(file->Truncate(1 << 20).ok());
+  ASSERT_TRUE(file->Reserve(0, 1 << 20).ok());
+  ASSERT_TRUE(file->Sync().ok());
+  struct stat info {};
+  ASSERT_EQ(stat(Path("reserve").c_str(), &info), 0);
+  EXPECT_GE(info.st_blocks * 512, 1 << 20);
 }
 
 // Simulates a full disk by limiting the file size with RLIMIT_FSIZE.
