@@ -323,12 +323,15 @@ NodeReport NodeReporter::Report() {
   report.peers = DescribePeers(now, status);
   report.lost_directory = status.lost_directory;
   report.second_cluster = status.second_cluster;
-  // A leader learns from its followers that its stored address works. It does so only for its first address, because
-  // after a change their reports may still refer to the old one.
-  const bool reached_as_leader =
-      reached_at_.empty() && health != nullptr && health->leader_id == options_.id && health->leader_reached;
-  if ((follows || reached_as_leader) && status.ready && status.members->nodes.contains(options_.id))
-    reached_at_ = status.members->nodes.at(options_.id).peer_address;
+  if (status.ready && status.members->nodes.contains(options_.id)) {
+    const std::string& stored = status.members->nodes.at(options_.id).peer_address;
+    if (std::exchange(stored_address_, stored) != stored) stored_by_ = status.last_index;
+    // A leader learns from its followers that its stored address works. A follower that has not committed the address
+    // may still be connected to the previous one.
+    if (follows ||
+        (health != nullptr && health->leader_id == options_.id && health->leader_reached_index >= stored_by_.value))
+      reached_at_ = stored;
+  }
   report.grpc = reached_at_.empty() ? ToString(OwnGrpcAddress(options_)) : reached_at_;
   if (!status.file_damage.empty()) file_damaged_at_ = now;
   report.files = DescribeFiles(now, status);

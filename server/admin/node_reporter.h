@@ -111,7 +111,9 @@ class NodeReporter : public NodeObserver {
   Term checked_term_ ABSL_GUARDED_BY(mutex_);  // the term in which the connection to the leader was last checked
   Time leader_unreachable_since_ ABSL_GUARDED_BY(mutex_) = kNever;
   Time snapshot_due_since_ ABSL_GUARDED_BY(mutex_) = kNever;
-  std::string reached_at_ ABSL_GUARDED_BY(mutex_);  // see NodeReport::grpc
+  std::string reached_at_ ABSL_GUARDED_BY(mutex_);      // see NodeReport::grpc
+  std::string stored_address_ ABSL_GUARDED_BY(mutex_);  // this node's gRPC address in the configuration
+  Index stored_by_ ABSL_GUARDED_BY(mutex_);             // the log's last index when that address was first seen
   std::string snapshot_error_ ABSL_GUARDED_BY(mutex_);
   std::string last_file_damage_ ABSL_GUARDED_BY(mutex_);
   Time file_damaged_at_ ABSL_GUARDED_BY(mutex_) = Time::min();

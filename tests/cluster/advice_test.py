@@ -1,6 +1,7 @@
 """Each test causes a problem, runs the command that Raftly prints for it, and sees the cluster recover."""
 
 import re
+import subprocess
 
 from machines import Machines, addresses, main, peer_flags, request, right_addresses, writes
 
@@ -191,6 +192,18 @@ class Advice(Machines):
             self.start(i, JOIN)
         self.await_voters(THREE)
         self.wait_for(lambda: request(1, "GET", "/api/health")[1].get("grpc") == "10.0.0.1:7001")
+        self.wait_for(lambda: request(2, "POST", "/api/cluster/chaos/isolate", {"node": "node1"})[0] == 200)
+        self.assertNotIn("command", self.problem(2, "not_acknowledging", "evidence"))
+
+    def test_a_leader_that_has_moved_is_not_sent_back(self):
+        self.start(1, *peer_flags(right_addresses(1)))
+        for i in (2, 3):
+            self.start(i, JOIN)
+        self.await_voters(THREE)
+        subprocess.run(self.machines[1] + "ip address add 10.0.0.11/32 dev lo".split(), check=True)
+        for address in ("10.0.0.11:7001", "10.0.0.1:7001", "10.0.0.11:7001"):
+            self.do(f"{MEMBER} replace node1 node1 {address} 10.0.0.1:8001")
+            self.wait_for(lambda: request(1, "GET", "/api/health")[1].get("grpc") == address)
         self.wait_for(lambda: request(2, "POST", "/api/cluster/chaos/isolate", {"node": "node1"})[0] == 200)
         self.assertNotIn("command", self.problem(2, "not_acknowledging", "evidence"))
 

@@ -299,7 +299,8 @@ class Assessment {
   void CheckLinkToLeader(const NodeReport& report) {
     const NodeId& leader = health_.leader_id;
     if (report.id == leader || report.leader_id != leader) return;
-    health_.leader_reached |= report.leader_unreachable_ms == 0;
+    if (report.leader_unreachable_ms == 0)
+      health_.leader_reached_index = std::max(health_.leader_reached_index, report.commit_index);
     if (report.leader_unreachable_ms < std::max(kConnectToLeaderMs, limit_ms_)) return;
     Add({.kind = "leader_unreachable",
          .node = report.id,

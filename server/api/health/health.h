@@ -58,7 +58,8 @@ struct ClusterHealth {
   std::vector<MemberHealth> nodes = {};
   ClientActivity clients = {};
   std::string cluster_id = {};  // empty if the assessing node does not know it yet
-  bool leader_reached = false;  // a follower is connected to the leader's stored address; not a part of the JSON
+  // The highest commit index among the followers that are connected to the leader, or 0. Not a part of the JSON.
+  uint64_t leader_reached_index = 0;
 };
 
 std::string ToJson(const ClusterHealth& health);
