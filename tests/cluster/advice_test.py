@@ -203,6 +203,7 @@ class Advice(Machines):
         subprocess.run(self.machines[1] + "ip address add 10.0.0.11/32 dev lo".split(), check=True)
         for address in ("10.0.0.11:7001", "10.0.0.1:7001", "10.0.0.11:7001"):
             self.do(f"{MEMBER} replace node1 node1 {address} 10.0.0.1:8001")
+            self.await_voters({**THREE, "node1": (address, "10.0.0.1:8001")})
             self.wait_for(lambda: request(1, "GET", "/api/health")[1].get("grpc") == address)
         self.wait_for(lambda: request(2, "POST", "/api/cluster/chaos/isolate", {"node": "node1"})[0] == 200)
         self.assertNotIn("command", self.problem(2, "not_acknowledging", "evidence"))
