@@ -22,18 +22,18 @@ check() {
   fi
 }
 
-compose_config() {
-  if docker compose version >/dev/null 2>&1; then docker compose "$@" config -q; else docker-compose "$@" config -q; fi
-}
+compose=(docker compose)
+docker compose version >/dev/null 2>&1 || compose=(docker-compose)
+compose_config() { "${compose[@]}" "$@" config -q; }
 
 check 'Prometheus configuration' promtool promtool check config prometheus/prometheus.yml
 check 'Prometheus configuration with TLS' promtool promtool check config --syntax-only prometheus/prometheus.secure.yml
 check 'alerting rules'           promtool promtool check rules prometheus/rules.yml
 check 'tests of the alerting rules' promtool promtool test rules prometheus/rules_test.yml
 check 'Grafana dashboard'        python3 python3 -m json.tool grafana/dashboards/raftly.json /dev/null
-check 'compose file'             docker compose_config
-check 'compose files with TLS'   docker compose_config -f docker-compose.yml -f docker-compose.secure.yml
-check 'compose files with five nodes' docker compose_config -f docker-compose.yml -f docker-compose.more.yml
+check 'compose file'             "${compose[0]}" compose_config
+check 'compose files with TLS'   "${compose[0]}" compose_config -f docker-compose.yml -f docker-compose.secure.yml
+check 'compose files with five nodes' "${compose[0]}" compose_config -f docker-compose.yml -f docker-compose.more.yml
 check 'Kubernetes manifests with TLS'        kubectl kubectl kustomize --load-restrictor=LoadRestrictionsNone kubernetes/secure -o /dev/null
 check 'Kubernetes manifests for one machine' kubectl kubectl kustomize --load-restrictor=LoadRestrictionsNone kubernetes/one-machine -o /dev/null
 check 'Kubernetes manifests' python3 python3 -c '
