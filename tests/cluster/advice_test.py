@@ -234,6 +234,7 @@ class Advice(Machines):
 
     def test_founder_on_loopback(self):
         self.start(1)
+        self.wait_for(lambda: writes(1))
         joiner = self.start(2, JOIN)
         self.do(self.logged(2, "loopback address").replace("<host>", "10.0.0.1"))
         joiner.wait()

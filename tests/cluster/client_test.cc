@@ -250,6 +250,9 @@ TEST_F(Client, ChangesMembersAndLeader) {
   };
   for (size_t i = 0; i < 3; ++i) EXPECT_TRUE(listed("\n" + id(i) + "  voter")) << Call({"member", "list"}).out;
   EXPECT_THAT(Call({"member", "list", "-json"}).out, HasSubstr(R"({"id":"node1",)"));
+  // The joint configuration already lists the last node as a voter. Wait for the end of that change.
+  EXPECT_TRUE(Eventually([&] { return cluster_.Ask(1, "GET", "/api/cluster/members").Field("joint") == "false"; }));
+  EXPECT_TRUE(cluster_.WaitForAgreement());
 
   const RunResult led = Call({"leader", "other0"});
   EXPECT_THAT(led.out, testing::StartsWith("OK: other0 is the leader, after ")) << led.err;

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 #include <sys/resource.h>
 
+#include <algorithm>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
@@ -42,6 +43,17 @@ int CorruptMemory(const Process& process) {
       memory.seekp(static_cast<std::streamoff>(begin + at)).put('A').flush();
   }
   return copies;
+}
+
+// Returns the highest index that `member` has held, according to the configurations in the log of node 1.
+uint64_t RecordedAsHeld(const TestCluster& cluster, const std::string& member) {
+  const nlohmann::json::json_pointer held_index("/members/nodes/" + member + "/held_index");
+  uint64_t held = 0;
+  for (const auto& entry : GetJson(cluster, 1, "/api/log").value("entries", nlohmann::json::array())) {
+    if (entry["kind"] != "config") continue;
+    held = std::max(held, nlohmann::json::parse(entry["data"].get<std::string>()).value(held_index, uint64_t{0}));
+  }
+  return held;
 }
 
 void ExpectThatReadsWork(const TestCluster& cluster, int node, const std::string& key) {
@@ -284,15 +296,13 @@ TEST(NodeHealth, NodeOnAnOldCopyOfItsDirectoryCannotVote) {
   const std::string copy = cluster.DataDirectory(3) + "-copy";
   cluster.Kill(3);
   fs::copy(cluster.DataDirectory(3), copy, fs::copy_options::recursive);
-  ASSERT_EQ(cluster.Put(1, "key", "value").status, 200);
+  const Answer written = cluster.Put(1, "key", "value");
+  ASSERT_EQ(written.status, 200);
+  cluster.Start(3);
   // After a member restarts, the leader records how far that member's log reaches. Wait for this configuration entry.
-  for (int restart = 0; restart < 2; ++restart) {
-    const std::string before = cluster.Ask(1, "GET", "/api/cluster/members").Field("index");
-    cluster.Start(3);
-    ASSERT_TRUE(Eventually([&] { return cluster.Ask(1, "GET", "/api/cluster/members").Field("index") != before; }));
-    ASSERT_TRUE(cluster.WaitForAgreement());
-    cluster.Kill(3);
-  }
+  ASSERT_TRUE(Eventually([&] { return RecordedAsHeld(cluster, "node3") >= std::stoull(written.Field("version")); }));
+  ASSERT_TRUE(cluster.WaitForAgreement());
+  cluster.Kill(3);
   // Without node 2, the cluster has no majority that could admit node 3 again.
   cluster.Kill(2);
   cluster.SetDataDirectory(3, copy);

@@ -293,7 +293,8 @@ TEST(Health, NodeThatReplicatesButRejectsHttpRequestsHasNoReport) {
   ASSERT_TRUE(Eventually([&] { return cluster.Put(1, "key", "value").status == 200; }));
   cluster.Start(3, files.HttpFlags("node3"));
 
-  EXPECT_EQ(AwaitProblems(cluster, 1, {"no_report node3"})["failures_tolerated"], 1);
+  // Node 1 can tell that node 3 replicates only once it has the leader's report.
+  EXPECT_TRUE(Eventually([&] { return AwaitProblems(cluster, 1, {"no_report node3"})["failures_tolerated"] == 1; }));
 }
 
 TEST(Health, SixTermsInAMinuteAreFrequentElections) {
@@ -313,7 +314,8 @@ TEST(Health, RemovingOneOfThreeVotersIsReportedByBothSides) {
   ASSERT_NO_FATAL_FAILURE(AwaitHealthyUnderNode1(cluster));
   ASSERT_TRUE(Eventually([&] { return cluster.Ask(1, "DELETE", "/api/cluster/members/node3").status == 200; }));
 
-  EXPECT_EQ(AwaitProblems(cluster, 2, {"two_voters"})["nodes"].size(), 2U);
+  // The joint configuration already has two voters, but still lists node 3 as leaving.
+  EXPECT_TRUE(Eventually([&] { return AwaitProblems(cluster, 2, {"two_voters"})["nodes"].size() == 2; }));
   AwaitProblems(cluster, 3, {"removed node3"});
   AwaitEvent(cluster, 2, "members_changed", "", "node1,node2.");
 }

@@ -139,6 +139,8 @@ TEST_F(Membership, RemovedLeaderIsReplacedAndDisturbsNobody) {
   rest.erase(leader);
   EXPECT_EQ(Change(leader, "DELETE", "/" + cluster_.Name(leader)).status, 200);
   WaitForVoters(*rest.begin(), rest);
+  // The removed node leads until its removal is committed.
+  ASSERT_TRUE(Eventually([&] { return rest.contains(cluster_.Leader().value_or(leader)); }));
   EXPECT_TRUE(Eventually([&] { return cluster_.Put(*rest.begin(), "key", "value").status == 200; }));
   // Restart the removed node. It must not cause elections in the cluster.
   const std::string term = cluster_.Status(*rest.begin()).Field("term");
@@ -225,10 +227,15 @@ TEST_F(Membership, NoWriteIsLostOrFailsWhileAllNodesAreReplaced) {
     cluster_.StartAlone(*leader);
     EXPECT_TRUE(cluster_.WaitForLeader());
   };
+  // A joint configuration with only two running old voters survives no failure. A write proves that it has ended.
+  const auto await_commit = [&] {
+    EXPECT_TRUE(Eventually([&] { return cluster_.Put(*voters.begin(), "key", "value").status == 200; }));
+  };
   for (int node = 2; node <= 5; ++node) {
     cluster_.StartToJoin(node, *voters.rbegin());
     voters.insert(node);
     WaitForVoters(1, voters);
+    if (node == 3) await_commit();
     if (node >= 3) kill_the_leader();
     ASSERT_TRUE(AllAddMore(adders, 2)) << "with " << node << " nodes";
   }
@@ -248,6 +255,7 @@ TEST_F(Membership, NoWriteIsLostOrFailsWhileAllNodesAreReplaced) {
     voters.erase(old);
     voters.insert(node);
     WaitForVoters(node, voters);
+    await_commit();
     if (old != 2) {
       EXPECT_EQ(cluster_.Terminate(old), 0);
     }

@@ -229,6 +229,7 @@ TEST(Corruption, NodeIsNotReadyUntilAPeerCanRepairItsLog) {
   CorruptValue(cluster, 3, "value2.");
   cluster.Start(3);
   ASSERT_TRUE(Eventually([&] { return cluster.ErrorOutput(3).find("repair is waiting") != std::string::npos; }));
+  ASSERT_TRUE(Eventually([&] { return cluster.Status(3).status != 0; }));
   EXPECT_EQ(cluster.Status(3).Field("repairing"), "true");
   EXPECT_EQ(cluster.Ask(3, "GET", "/readyz").status, 503);
   EXPECT_EQ(cluster.Put(3, "x", "y").status, 503);

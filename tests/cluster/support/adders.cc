@@ -26,6 +26,7 @@ std::unique_ptr<client::Client> ClientOf(const TestCluster& cluster, int first_n
 Adder::Adder(const TestCluster& cluster, int number, milliseconds deadline)
     : own_("adder" + std::to_string(number)),
       client_(ClientOf(cluster, 1 + number % cluster.nodes(), deadline)),
+      fallback_client_(ClientOf(cluster, 1 + number % cluster.nodes())),
       thread_([this] { Run(); }) {}
 
 void Adder::Stop() {
@@ -45,8 +46,10 @@ void Adder::Run() {
 
 int Adder::Add(const std::string& key) {
   std::string idempotency_key;
-  while (true) {
-    const auto sum = client_->Add(key, 1, {.idempotency_key = idempotency_key});
+  for (int attempt = 0;; ++attempt) {
+    // With a slow disk, every attempt may exceed a short deadline.
+    client::Client& client = attempt < kAttemptsWithOwnDeadline ? *client_ : *fallback_client_;
+    const auto sum = client.Add(key, 1, {.idempotency_key = idempotency_key});
     if (sum.ok()) {
       int value = 0;
       std::from_chars(sum->value.data(), sum->value.data() + sum->value.size(), value);

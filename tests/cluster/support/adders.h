@@ -53,11 +53,14 @@ class Adder {
   const std::vector<Done>& done() const { return done_; }
 
  private:
+  static constexpr int kAttemptsWithOwnDeadline = 3;  // later attempts at the same increment have the default deadline
+
   void Run();
   int Add(const std::string& key);
 
   const std::string own_;
   const std::unique_ptr<client::Client> client_;
+  const std::unique_ptr<client::Client> fallback_client_;
   std::atomic<int> added_{0};
   std::atomic<int> unknown_{0};
   std::atomic<int> failed_{0};

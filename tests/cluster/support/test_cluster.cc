@@ -303,14 +303,13 @@ bool TestCluster::Replace(int asked, int node) const {
 
 bool TestCluster::WaitForAgreement() const {
   return Eventually([&] {
-    const Answer first = Status(1);
-    const std::string applied = first.Field("last_applied");
-    if (first.status != 200 || applied.empty()) return false;
+    std::set<std::string> indexes;
     for (int node = 1; node <= nodes_; ++node) {
-      const Answer status = Status(node);
-      if (status.Field("last_applied") != applied || status.Field("commit_index") != applied) return false;
+      const Answer log = Ask(node, "GET", "/api/log?limit=1");
+      if (log.status != 200) return false;
+      for (const char* name : {"last_index", "commit_index", "last_applied"}) indexes.insert(log.Field(name));
     }
-    return true;
+    return indexes.size() == 1;
   });
 }
 

@@ -128,7 +128,7 @@ class TestCluster {
   // Readmits `node` to the cluster after it was restarted with a new data directory or address. Sends the request to
   // the member `asked`, and retries until it is accepted.
   bool Replace(int asked, int node) const;
-  // Waits until all nodes have the same commit index and have applied everything up to it.
+  // Waits until the logs of all nodes end at the same index, and every node has committed and applied its whole log.
   bool WaitForAgreement() const;
 
  private:

@@ -1,5 +1,6 @@
 """Tests the Python client with real nodes, which are killed (SIGKILL) in turn."""
 
+import itertools
 import subprocess
 import sys
 import threading
@@ -16,9 +17,10 @@ class Adder(threading.Thread):
     with the same idempotency key until the outcome is known."""
 
     def __init__(self, addresses, name, deadline):
-        super().__init__()
+        super().__init__(daemon=True)  # a failed test does not stop its adders
         self.own, self.added, self.unknown = name, 0, 0
         self._client = raftly.Client(addresses, deadline=deadline)
+        self._fallback_client = raftly.Client(addresses, deadline=TIMEOUT)
         self._stop_it = threading.Event()
         self.start()
 
@@ -30,9 +32,11 @@ class Adder(threading.Thread):
 
     def _add(self, key):
         idempotency_key = ""
-        while True:
+        for attempt in itertools.count():
+            # With a slow disk, every attempt may exceed a short deadline.
+            client = self._client if attempt < 3 else self._fallback_client
             try:
-                self._client.add(key, idempotency_key=idempotency_key)
+                client.add(key, idempotency_key=idempotency_key)
                 return
             except raftly.OutcomeUnknown as error:
                 self.unknown += 1
@@ -44,6 +48,7 @@ class Adder(threading.Thread):
         self._stop_it.set()
         self.join()
         self._client.close()
+        self._fallback_client.close()
 
 
 class KillMinusNine(unittest.TestCase):
