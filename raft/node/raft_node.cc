@@ -1369,6 +1369,7 @@ void RaftNode::Impl::OnCorruption(const Corruption& corruption) {
     case Kind::kOnlyReport:
       break;
   }
+  Publish();  // with an older status, the observer would conclude that the damage has been repaired
   observer_.OnEvent(corruption);
   Drain();
 }

@@ -263,10 +263,13 @@ FailedRequests NodeReporter::DescribeFailures(const Reading& current) const {
   return failed;
 }
 
-FilesReport NodeReporter::DescribeFiles(Time now, const NodeStatus& status) const {
-  const bool repaired = status.file_damage.empty() && now < file_damaged_at_ + kReportEventFor;
+FilesReport NodeReporter::DescribeFiles(Time now, const NodeStatus& status) {
+  // `status` was read before the lock was taken, so it may be older than `file_damaged_at_`.
+  const std::string damage = replica_.node().status().file_damage;
+  if (!damage.empty()) file_damaged_at_ = now;
+  const bool repaired = damage.empty() && now < file_damaged_at_ + kReportEventFor;
   return {.storage_error = status.storage_error,
-          .damage = repaired ? last_file_damage_ : status.file_damage,
+          .damage = repaired ? last_file_damage_ : damage,
           .damage_repaired = repaired,
           .settings_error = credentials_.file_error()};
 }
@@ -333,7 +336,6 @@ NodeReport NodeReporter::Report() {
       reached_at_ = stored;
   }
   report.grpc = reached_at_.empty() ? ToString(OwnGrpcAddress(options_)) : reached_at_;
-  if (!status.file_damage.empty()) file_damaged_at_ = now;
   report.files = DescribeFiles(now, status);
   report.memory_rejects_writes =
       now < memory_rejected_at_.load() + kReportEventFor && status.memory.bytes >= memory_rejected_with_;

@@ -70,7 +70,7 @@ class NodeReporter : public NodeObserver {
   std::map<NodeId, PeerReport> DescribePeers(Time now, const NodeStatus& status) const
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   FailedRequests DescribeFailures(const Reading& current) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
-  FilesReport DescribeFiles(Time now, const NodeStatus& status) const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  FilesReport DescribeFiles(Time now, const NodeStatus& status) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   ProcessReport DescribeProcess();
   void Record(HistoryEvent event);
 

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <filesystem>
 #include <future>
 #include <memory>
 #include <set>
@@ -339,6 +340,34 @@ TEST(RaftNode, AFullDiskThatOnlyASyncDetectsStopsTheNodeAndIsReported) {
     EXPECT_FALSE(outcome.ok());
     return absl::IsUnavailable(outcome);
   }));
+  server.node.Stop();
+}
+
+// An observer that still saw the older status would conclude that the damage has already been repaired.
+TEST(RaftNode, StatusShowsALostFileBeforeTheObserverHearsOfIt) {
+  struct : NodeObserver {
+    void OnEvent(const NodeEvent& event) override {
+      if (std::holds_alternative<Corruption>(event) && !heard.exchange(true)) shown.set_value(node->status());
+    }
+    RaftNode* node = nullptr;
+    std::atomic<bool> heard{false};
+    std::promise<NodeStatus> shown;
+  } watcher;
+  std::future<NodeStatus> shown = watcher.shown.get_future();
+  InMemNetwork network;
+  const auto files = NewPosixFileSystem();
+  NodeCluster directory(1);  // used only to get a node configuration with a data directory
+  directory.Stop("node1");
+  const NodeConfig config = directory.config("node1");
+  Server server(network, *files, config, 1, &watcher);
+  watcher.node = &server.node;
+  ASSERT_TRUE(server.node.Start().ok());
+  ASSERT_TRUE(Eventually([&] { return server.node.status().ready; }));
+
+  std::filesystem::remove(config.data_dir + "/raft.wal");
+
+  ASSERT_EQ(shown.wait_for(kTimeout), std::future_status::ready);
+  EXPECT_NE(shown.get().file_damage, "");
   server.node.Stop();
 }
 
