@@ -216,5 +216,48 @@ TEST(Segments, FullDiskPostponesNewSegment) {
   EXPECT_GT(opened.log->stats().segments, 1u);
 }
 
+TEST(Segments, RenameWithoutSpacePostponesNewSegment) {
+  FaultyFiles files;
+  {
+    auto opened = Open(files, Segmented());
+    files.enospc_on_rename = true;
+    ASSERT_NO_FATAL_FAILURE(Fill(*opened.log, 1, 6));
+    EXPECT_THAT(LogFiles(files), ElementsAre(kLog));
+    files.enospc_on_rename = false;
+    Fill(*opened.log, 7, 1);
+    EXPECT_THAT(LogFiles(files), ElementsAre(PathOf(7), kLog));
+  }
+  EXPECT_EQ(Open(files, Segmented()).entries, Filled(1, 7));
+}
+
+// After later damage, recovery could mistake the complete temporary file for a repaired segment.
+TEST(Segments, LogStopsIfANewSegmentCanBeNeitherRenamedNorDeleted) {
+  FaultyFiles files;
+  auto opened = Open(files, Segmented());
+  Fill(*opened.log, 1, 1);
+  files.enospc_on_rename = files.enospc_on_remove = true;
+  EXPECT_EQ(opened.log->ResetTo({Term{2}, Index{9}}).code(), absl::StatusCode::kInternal);
+  EXPECT_FALSE(Store(*opened.log, std::nullopt, {E(2, 1)}).ok());
+}
+
+TEST(Segments, ResetCanBeRepeatedAfterRenameWithoutSpace) {
+  const LogPosition base{Term{2}, Index{9}};
+  FaultyFiles files;
+  {
+    auto opened = Open(files, Segmented());
+    ASSERT_TRUE(Store(*opened.log, Vote(3, "node2"), {}).ok());
+    Fill(*opened.log, 1, 6);
+    files.enospc_on_rename = true;
+    EXPECT_EQ(opened.log->ResetTo(base).code(), absl::StatusCode::kResourceExhausted);
+    files.enospc_on_rename = false;
+    ASSERT_TRUE(opened.log->ResetTo(base).ok());
+    Fill(*opened.log, 10, 1, 3);
+  }
+  const auto opened = Open(files, Segmented());
+  EXPECT_EQ(opened.base, base);
+  EXPECT_EQ(opened.entries, Filled(10, 10, 3));
+  EXPECT_EQ(opened.hard_state, Vote(3, "node2"));
+}
+
 }  // namespace
 }  // namespace raftly::testing

@@ -28,6 +28,8 @@ class FaultyFiles : public FileSystem {
   // If true, writes fail with "no space left", even in preallocated space. Set fail_syncs as well to get this error
   // from syncs instead of writes.
   bool enospc_on_write = false;
+  bool enospc_on_rename = false;  // a new name can need a new block in the directory
+  bool enospc_on_remove = false;  // with copy-on-write, even deleting a file needs space
   // The simulated power fails after this many modifying operations, and all later ones return errors. A negative value
   // disables the failure.
   int operations_until_power_loss = -1;
@@ -107,6 +109,7 @@ class FaultyFiles : public FileSystem {
     return names;
   }
   absl::Status Rename(const std::string& from, const std::string& to) override {
+    if (enospc_on_rename) return absl::ResourceExhaustedError("rename: No space left on device");
     if (fail_writes || PowerIsOut()) return absl::InternalError("rename: Input/output error");
     if (nodes_.count(from) == 0) return absl::NotFoundError(from);
     Relist([from, to, node = nodes_[from]](Names& names) {
@@ -117,6 +120,8 @@ class FaultyFiles : public FileSystem {
   }
   absl::Status Remove(const std::string& path) override {
     if (fail_writes || PowerIsOut()) return absl::InternalError("remove: Input/output error");
+    if (enospc_on_remove && nodes_.contains(path))
+      return absl::ResourceExhaustedError("remove: No space left on device");
     Relist([path](Names& names) { names.erase(path); });
     return absl::OkStatus();
   }
