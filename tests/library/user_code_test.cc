@@ -205,9 +205,8 @@ class FailingCode : public Cluster {
   void ExpectStopped(const NodeId& id, const std::string& cause) {
     EXPECT_TRUE(Fails(WaitForError(id), Code::kInternal, cause));
     EXPECT_FALSE(node(id).status().ready);
-    // The error appears just before the node refuses requests, so that the callbacks of failed requests can see it.
-    EXPECT_TRUE(Eventually([&] { return static_cast<bool>(Fails(node(id).Read([] {}), Code::kUnavailable)); }));
     EXPECT_TRUE(Fails(node(id).Propose("x"), Code::kUnavailable));
+    EXPECT_TRUE(Fails(node(id).Read([] {}), Code::kUnavailable));
     EXPECT_TRUE(Fails(node(id).NewRequestId(), Code::kUnavailable));
     EXPECT_TRUE(Fails(node(id).Backup(Path("backup"), kTimeout), Code::kUnavailable));
     Proposal proposal;
