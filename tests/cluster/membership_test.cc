@@ -227,7 +227,7 @@ TEST_F(Membership, NoWriteIsLostOrFailsWhileAllNodesAreReplaced) {
     cluster_.StartAlone(*leader);
     EXPECT_TRUE(cluster_.WaitForLeader());
   };
-  // A joint configuration with only two running old voters survives no failure. A write proves that it has ended.
+  // Until a change is committed, killing the leader can leave the old voters without a majority. So wait for a write.
   const auto await_commit = [&] {
     EXPECT_TRUE(Eventually([&] { return cluster_.Put(*voters.begin(), "key", "value").status == 200; }));
   };
