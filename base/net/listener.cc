@@ -3,6 +3,7 @@
 #include <netdb.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -21,6 +22,8 @@ namespace raftly {
 namespace {
 
 constexpr int kBacklog = 1024;
+// Loopback answers at once, unless a firewall drops the packet.
+constexpr int kProbeTimeoutMs = 200;
 
 absl::Status Failure(const std::string& host, int port, absl::StatusCode code, const std::string& why) {
   return absl::Status(code, absl::StrCat("cannot listen on ", ToString(Address{host, port}), ": ", why));
@@ -36,6 +39,37 @@ absl::Status ExplainError(const std::string& host, int port, int error, const so
 }
 
 void SetOption(int fd, int level, int name, int value) { setsockopt(fd, level, name, &value, sizeof value); }
+
+sockaddr_in Loopback(int port) {
+  sockaddr_in address{};
+  address.sin_family = AF_INET;
+  address.sin_port = htons(static_cast<uint16_t>(port));
+  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+  return address;
+}
+
+// Whether a socket that is bound to `address` would get the connections to 127.0.0.1.
+bool CoversLoopback(const sockaddr& address) {
+  if (address.sa_family == AF_INET6)
+    return IN6_IS_ADDR_UNSPECIFIED(&reinterpret_cast<const sockaddr_in6&>(address).sin6_addr);
+  const uint32_t host = ntohl(reinterpret_cast<const sockaddr_in&>(address).sin_addr.s_addr);
+  return host == INADDR_ANY || host == INADDR_LOOPBACK;
+}
+
+bool AnswersOnLoopback(int port) {
+  const int fd = os::NewTcpSocket(AF_INET);
+  if (fd < 0) return false;
+  // If the kernel picks `port` for this end too, the socket connects to itself. That must not block the port.
+  SetOption(fd, SOL_SOCKET, SO_REUSEADDR, 1);
+  sockaddr_in loopback = Loopback(port);
+  auto* const address = reinterpret_cast<sockaddr*>(&loopback);
+  socklen_t size = sizeof loopback;
+  pollfd writable{.fd = fd, .events = POLLOUT};
+  if (connect(fd, address, size) != 0 && errno == EINPROGRESS) poll(&writable, 1, kProbeTimeoutMs);
+  const bool answers = getpeername(fd, address, &size) == 0 && LocalAddress(fd).port != port;
+  close(fd);
+  return answers;
+}
 
 // Returns a bound socket. On an error, returns -1 and sets errno.
 int TryBind(const addrinfo& candidate) {
@@ -69,6 +103,9 @@ absl::StatusOr<int> BindTo(const std::string& host, int port) {
   for (const int family : {AF_INET6, AF_INET}) {
     for (const addrinfo* one = found; one != nullptr; one = one->ai_next) {
       if (one->ai_family != family) continue;
+      // macOS lets :8001 listen beside 127.0.0.1:8001. The name localhost would then lead to two servers.
+      if (port != 0 && CoversLoopback(*one->ai_addr) && AnswersOnLoopback(port))
+        return ExplainError(host, port, EADDRINUSE, *one->ai_addr);
       const int fd = TryBind(*one);
       if (fd >= 0) return fd;
       if (error == EADDRINUSE) continue;  // "address in use" is the most helpful error, so keep it
