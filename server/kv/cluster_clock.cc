@@ -52,7 +52,8 @@ class ClusterClock::Timer : public std::enable_shared_from_this<Timer> {
     const auto by_ms = static_cast<uint64_t>(elapsed / std::chrono::milliseconds(1));
     consensus_.Propose(
         EncodeClock({stats.clock_ms, by_ms, limits_}), loop_.Now() + kProposalTimeout,
-        [self = shared_from_this()](const auto&) { self->PollAfter({}); }, Batching::kImmediate, Effect::kShrinksState);
+        [self = shared_from_this()](const auto&) { self->PollAfter({}); }, Batching::kImmediate, Effect::kShrinksState,
+        /*features=*/0);
   }
 
   // Returns how much time to add to the cluster's replicated clock, which now shows `clock_ms`. The measurement starts

@@ -1,6 +1,7 @@
 // The Raft operations that the key-value service needs. Production code uses a RaftNode, and tests use a fake.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <utility>
 
@@ -21,7 +22,8 @@ class Consensus {
 
   virtual ~Consensus() = default;
   virtual Time Now() const = 0;
-  virtual void Propose(std::string command, Time deadline, ProposeFn done, Batching batching, Effect effect) = 0;
+  virtual void Propose(std::string command, Time deadline, ProposeFn done, Batching batching, Effect effect,
+                       uint32_t features) = 0;
   virtual void Read(Time deadline, ReadFn done, Batching batching) = 0;
   virtual NodeStatus status() const = 0;
   virtual absl::Status CheckServesClients() const { return absl::OkStatus(); }
@@ -33,8 +35,9 @@ class RaftConsensus : public Consensus {
   RaftConsensus(RaftNode& node, const EventLoop& loop) : node_(node), loop_(loop) {}
 
   Time Now() const override { return loop_.Now(); }
-  void Propose(std::string command, Time deadline, ProposeFn done, Batching batching, Effect effect) override {
-    node_.Propose(std::move(command), deadline, std::move(done), batching, effect);
+  void Propose(std::string command, Time deadline, ProposeFn done, Batching batching, Effect effect,
+               uint32_t features) override {
+    node_.Propose(std::move(command), deadline, std::move(done), batching, effect, features);
   }
   void Read(Time deadline, ReadFn done, Batching batching) override { node_.Read(deadline, std::move(done), batching); }
   NodeStatus status() const override { return node_.status(); }

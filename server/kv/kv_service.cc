@@ -221,7 +221,7 @@ KvResult KvService::Write(const KvWrite& write, Time deadline) {
     auto ticket = std::make_shared<PendingResult>();
     consensus_.Propose(
         write.command, deadline, [ticket](absl::StatusOr<Applied> applied) { ticket->Complete(std::move(applied)); },
-        Batching::kImmediate, write.effect);
+        Batching::kImmediate, write.effect, write.features);
     return ticket->Await(deadline + kGrace);
   });
 }
@@ -243,7 +243,7 @@ void KvService::TryReadBarrier(Time deadline, TryDone done, Batching batching) {
 void KvService::TryWrite(KvWrite write, Time deadline, TryDone done, Batching batching) {
   if (!HasLeader()) return done(std::nullopt);
   auto answer = [done = std::move(done)](const absl::StatusOr<Applied>& applied) mutable { done(Outcome(applied)); };
-  consensus_.Propose(std::move(write.command), deadline, std::move(answer), batching, write.effect);
+  consensus_.Propose(std::move(write.command), deadline, std::move(answer), batching, write.effect, write.features);
 }
 
 bool KvService::HasLeader() const {

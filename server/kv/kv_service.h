@@ -64,6 +64,7 @@ struct KvResult {
 struct KvWrite {
   std::string command;
   Effect effect = Effect::kGrowsState;
+  uint32_t features = 0;  // the bits of CoreConfig::features that every member needs for this command
 };
 
 // The following functions create writes. They return InvalidArgument if an argument is invalid, and OutOfRange if it is

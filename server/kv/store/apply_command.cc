@@ -23,16 +23,30 @@ WriteOutcome EvaluateCommand(Command& command, const VersionedValue* current, co
   if (command.lease && !keeps_lease && !store.may_attach(command.lease)) return {Kind::kNoSuchLease, {}};
   if (command.op != Command::Op::kPut && current != nullptr) command.lease = current->lease;
   const std::string_view before = current == nullptr ? std::string_view() : current->value.view();
-  if (command.op == Command::Op::kAdd) {
-    const auto number = current == nullptr ? std::optional<int64_t>(0) : ParseNumber<int64_t>(before);
-    int64_t sum = 0;
-    if (!number || __builtin_add_overflow(*number, command.delta, &sum)) return {Kind::kNotNumber, version};
-    command.value = std::to_string(sum);
-  } else if (command.op == Command::Op::kAppend) {
-    if (before.size() + command.value.size() > kMaxValueBytes) return {Kind::kTooLong, version};
-    command.value.insert(0, before);
+  switch (command.op) {
+    case Command::Op::kPut:
+    case Command::Op::kDelete:
+      return {};
+    case Command::Op::kAdd: {
+      const auto number = current == nullptr ? std::optional<int64_t>(0) : ParseNumber<int64_t>(before);
+      int64_t sum = 0;
+      if (!number || __builtin_add_overflow(*number, command.delta, &sum)) return {Kind::kNotNumber, version};
+      command.value = std::to_string(sum);
+      return {};
+    }
+    case Command::Op::kAppend:
+      if (before.size() + command.value.size() > kMaxValueBytes) return {Kind::kTooLong, version};
+      command.value.insert(0, before);
+      return {};
+    case Command::Op::kNoOp:
+    case Command::Op::kTransaction:
+    case Command::Op::kClock:
+    case Command::Op::kGrant:
+    case Command::Op::kKeepAlive:
+    case Command::Op::kRevoke:
+      break;
   }
-  return {};
+  RAFTLY_CHECK(false, "only an operation on one key computes a value");
 }
 
 // Executes the steps of one transaction. Later steps see the changes of earlier ones.
@@ -123,7 +137,7 @@ WriteOutcome EvaluateWrite(Command& command, Index at, const StoreView& store, E
   WriteOutcome outcome = EvaluateCommand(command, store.find(command.key), store);
   if (outcome.kind != WriteOutcome::Kind::kDone) return outcome;
   outcome.version = at;
-  if (command.op == Command::Op::kAdd || command.op == Command::Op::kAppend) outcome.value = command.value;
+  if (command.op != Command::Op::kPut && command.op != Command::Op::kDelete) outcome.value = command.value;
   std::optional<VersionedValue>& value = effects.keys[std::move(command.key)];
   if (command.op != Command::Op::kDelete) value = VersionedValue{Bytes(std::move(command.value)), at, command.lease};
   return outcome;

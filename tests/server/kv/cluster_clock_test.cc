@@ -27,7 +27,7 @@ struct ClockNode : Consensus {
     state.term = term;
   }
   Time Now() const override { return loop.Now(); }
-  void Propose(std::string command, Time, ProposeFn done, Batching, Effect effect) override {
+  void Propose(std::string command, Time, ProposeFn done, Batching, Effect effect, uint32_t) override {
     EXPECT_EQ(effect, Effect::kShrinksState) << "leases must expire even if the memory is full";
     loop.PostAt(Now() + commit_time, [this, tick = std::move(command), reply = std::move(done)]() mutable {
       if (!commits) return reply(TimedOutError());

@@ -24,7 +24,8 @@ class FakeConsensus : public Consensus {
 
   Time Now() const override { return SteadyNow(); }
 
-  void Propose(std::string command, Time, ProposeFn done, Batching, Effect) override {
+  void Propose(std::string command, Time, ProposeFn done, Batching, Effect, uint32_t features) override {
+    if (features != 0) return done(absl::UnimplementedError("a member lacks this feature"));
     absl::Status rejection = Next();
     if (!rejection.ok()) return done(std::move(rejection));
     MutexLock lock(mutex_);

@@ -59,6 +59,16 @@ TEST_F(KvServiceTest, ACorruptStateThatWasReplacedIsNotReportedAgain) {
   EXPECT_TRUE(absl::IsAborted(exporter->Verify()));
 }
 
+TEST_F(KvServiceTest, WriteThatNeedsAMissingFeatureIsUnsupported) {
+  Elect(leaders_, "node1");
+  KvWrite write = *MakePut("k", "v");
+  write.features = 1;
+  EXPECT_EQ(service_.Write(write, Later()).code, Code::kUnsupported);
+  std::optional<KvResult> tried;
+  service_.TryWrite(write, Later(), [&](std::optional<KvResult> result) { tried = std::move(result); });
+  EXPECT_EQ(tried.value().code, Code::kUnsupported);
+}
+
 TEST_F(KvServiceTest, FollowerForwardsWritesToTheLeader) {
   Elect(leaders_, "node2");
   consensus_.Follow("node2");
