@@ -41,7 +41,10 @@ if(RAFTLY_BUILD_PROGRAMS)
   if(RAFTLY_BUILD_SERVER)
     list(APPEND RAFTLY_COMPONENTS node client)
     list(APPEND needed ${raftly_node_NEEDS} ${raftly_client_NEEDS} prometheus-cpp)
-    find_package(mimalloc QUIET)  # optional; it saves a tenth on small writes
+    # mimalloc is optional, and saves a tenth on small writes. It has a record of crashes on macOS.
+    if(CMAKE_SYSTEM_NAME STREQUAL Linux)
+      find_package(mimalloc QUIET)
+    endif()
   endif()
   if(RAFTLY_BUILD_TESTS)
     list(APPEND needed GTest benchmark yaml-cpp SQLite3 Python3)

@@ -59,24 +59,39 @@ groups=(build ${with_server:+server} ${with_tests:+test})
 tools/deps.sh "${groups[@]}"
 
 options=("-DRAFTLY_ENVIRONMENT:INTERNAL=$environment" "-DRAFTLY_PORTABLE=${RAFTLY_PORTABLE:-OFF}")
-# The compiler of a conda environment must not get the system's libraries.
-[[ -z $environment ]] || options+=("-DCMAKE_PREFIX_PATH=$environment" '-DCMAKE_IGNORE_PREFIX_PATH=/usr;/usr/local;/')
-
-# A build directory keeps the parts that it has, so that switching between targets rebuilds nothing. But if it is new, or
-# if the last configuration has failed, it gets only the parts that are needed.
-if [[ ! -e build/$preset/build.ninja || -e build/$preset/configure.failed ]]; then
-  options+=(-DRAFTLY_BUILD_SERVER=OFF -DRAFTLY_BUILD_TESTS=OFF)
+if [[ -n $environment ]]; then
+  # The compiler of a conda environment must not get the system's libraries.
+  options+=("-DCMAKE_PREFIX_PATH=$environment" '-DCMAKE_IGNORE_PREFIX_PATH=/usr;/usr/local;/')
+else
+  # Nor may the system's compiler get conda's. CMake would find them beside any folder of PATH.
+  ignored=$CONDA_PREFIX
+  IFS=: read -ra folders <<<"$PATH"
+  for folder in "${folders[@]}"; do [[ ! -d ${folder%/bin*}/conda-meta ]] || ignored+=";${folder%/bin*}"; done
+  options+=("-DCMAKE_IGNORE_PREFIX_PATH=$ignored")
 fi
-options+=(${with_server:+-DRAFTLY_BUILD_SERVER=ON} ${with_tests:+-DRAFTLY_BUILD_TESTS=ON})
-[[ -e build/$preset/build.ninja ]] || echo 'Looking for the compiler and the libraries.'
+
+# A configuration that fails keeps no cache, because the cache may be the cause: it has the paths of the libraries.
+configure() {
+  # A cache keeps the parts that it has, so that switching between targets rebuilds nothing. A new one gets only the
+  # parts that are needed.
+  local parts=()
+  if [[ ! -e $cache ]]; then
+    echo 'Looking for the compiler and the libraries.'
+    parts=(-DRAFTLY_BUILD_SERVER=OFF -DRAFTLY_BUILD_TESTS=OFF)
+  fi
+  parts+=(${with_server:+-DRAFTLY_BUILD_SERVER=ON} ${with_tests:+-DRAFTLY_BUILD_TESTS=ON})
+  # shellcheck disable=SC2016  # the inner shell expands the variables
+  tools/with_dots.sh bash -c 'cmake "$@" >"$0" 2>&1' "build/$preset/configure.log" --preset "$preset" \
+    "${options[@]}" "${parts[@]}" || { rm -f "$cache"; return 1; }
+}
+
 mkdir -p "build/$preset"
-rm -f "build/$preset/configure.failed"
-# shellcheck disable=SC2016  # the inner shell expands the variables
-if ! tools/with_dots.sh bash -c 'cmake "$@" >"$0" 2>&1' "build/$preset/configure.log" --preset "$preset" "${options[@]}"; then
-  touch "build/$preset/configure.failed"
+if ! { [[ -e $cache ]] && configure; } && ! configure; then
   cat "build/$preset/configure.log" >&2
-  ! grep -q 'Raftly needs these libraries' "build/$preset/configure.log" ||
-    printf 'This command installs the libraries:\n\n  %s\n' "$(tools/deps.sh --print "${groups[@]}")" >&2
+  if grep -q 'Raftly needs these libraries' "build/$preset/configure.log" &&
+    install=$(tools/deps.sh --print "${groups[@]}"); then
+    printf 'This command installs the libraries:\n\n  %s\n' "$install" >&2
+  fi
   [[ -n $environment ]] || ! grep -qE 'Raftly needs these libraries|compiler is too old' "build/$preset/configure.log" ||
     tools/deps.sh --without-root >&2
   exit 1

@@ -5,8 +5,9 @@
 #   server   also the server and its client
 #   test     what the tests and the benchmarks need in addition
 #
-# With apt or Homebrew, the script installs what is missing. With dnf or pacman, and in the conda environment of
+# With apt or Homebrew, the script installs what is missing. With pacman, and in the conda environment of
 # environment.yml, it installs nothing: it says what to do if a program is missing. --print only prints the command.
+# On other systems, such as Fedora, there is no command: --print fails, and the script recommends conda.
 # The other groups are for developers, and name the packages of Debian 12.
 #
 # `deps.sh --without-root` prints how to build without the system's packages.
@@ -29,16 +30,16 @@ case $1 in
   --without-root) without_root; exit ;;
 esac
 manager=
-for manager in apt-get dnf pacman brew ''; do ! command -v "$manager" >/dev/null || break; done
+for manager in apt-get pacman brew ''; do ! command -v "$manager" >/dev/null || break; done
 # The compiler of a conda environment does not use the system's libraries.
 [[ -z $CONDA_PREFIX || ! -x $CONDA_PREFIX/bin/g++ ]] || manager=conda
 
 packages=() tools=() formulae=() remark=
-# need DEBIAN FEDORA ARCH HOMEBREW adds the packages that provide one thing. "-" means that the system includes it.
+# need DEBIAN ARCH HOMEBREW adds the packages that provide one thing. "-" means that none is needed.
 # shellcheck disable=SC2206  # an argument may name several packages
 need() {
-  [[ $4 == - ]] || formulae+=($4)
-  case $manager in dnf) shift 1 ;; pacman) shift 2 ;; esac
+  [[ $3 == - ]] || formulae+=($3)
+  [[ $manager != pacman ]] || shift
   [[ $1 == - ]] || packages+=($1)
 }
 
@@ -47,37 +48,37 @@ for group in "$@"; do
   case $group in
     build)
       tools+=(g++ cmake ninja pkg-config gzip)
-      need g++ gcc-c++ gcc -
-      need cmake cmake cmake cmake
-      need ninja-build ninja-build ninja ninja
-      need pkg-config pkgconf-pkg-config pkgconf pkgconf
-      need gzip gzip gzip -
-      need zlib1g-dev zlib-devel zlib -
-      need libssl-dev openssl-devel openssl openssl
-      need libabsl-dev abseil-cpp-devel abseil-cpp abseil
-      need nlohmann-json3-dev json-devel nlohmann-json nlohmann-json
-      need libasio-dev asio-devel asio asio
+      need g++ gcc -
+      need cmake cmake cmake
+      need ninja-build ninja ninja
+      need pkg-config pkgconf pkgconf
+      need gzip gzip -
+      need zlib1g-dev zlib -
+      need libssl-dev openssl openssl
+      need libabsl-dev abseil-cpp abseil
+      need nlohmann-json3-dev nlohmann-json nlohmann-json
+      need libasio-dev asio asio
       ;;
     server)
       tools+=(protoc curl openssl)
-      need 'libgrpc++-dev protobuf-compiler-grpc' 'grpc-devel grpc-plugins' grpc grpc
-      need 'libprotobuf-dev protobuf-compiler' 'protobuf-devel protobuf-compiler' protobuf protobuf
-      need libcpp-httplib-dev cpp-httplib-devel cpp-httplib cpp-httplib
-      need libmimalloc-dev mimalloc-devel mimalloc mimalloc
-      need prometheus-cpp-dev prometheus-cpp-devel - prometheus-cpp
+      need 'libgrpc++-dev protobuf-compiler-grpc' grpc grpc
+      need 'libprotobuf-dev protobuf-compiler' protobuf protobuf
+      need libcpp-httplib-dev cpp-httplib cpp-httplib
+      need libmimalloc-dev mimalloc -
+      need prometheus-cpp-dev - prometheus-cpp
       [[ $manager != pacman ]] || remark='  # and prometheus-cpp, from the AUR'
-      need curl curl curl -
-      need openssl openssl - -
+      need curl curl -
+      need openssl - -
       ;;
     test)
       tools+=(pgrep python3)
-      need 'libgtest-dev libgmock-dev' 'gtest-devel gmock-devel' gtest googletest
-      need libbenchmark-dev google-benchmark-devel benchmark google-benchmark
-      need libyaml-cpp-dev yaml-cpp-devel yaml-cpp yaml-cpp
-      need libsqlite3-dev sqlite-devel sqlite -
-      need procps procps-ng procps-ng -
-      need iproute2 iproute iproute2 -
-      need python3 python3 python -
+      need 'libgtest-dev libgmock-dev' gtest googletest
+      need libbenchmark-dev benchmark google-benchmark
+      need libyaml-cpp-dev yaml-cpp yaml-cpp
+      need libsqlite3-dev sqlite -
+      need procps procps-ng -
+      need iproute2 iproute2 -
+      need python3 python -
       ;;
     package) tools+=(dpkg-shlibdeps file) packages+=(dpkg-dev file) ;;
     debian) tools+=(debootstrap systemd-nspawn) packages+=(debootstrap systemd-container) ;;
@@ -116,16 +117,16 @@ sudo=
 ((EUID == 0)) || sudo='sudo '
 case $manager in
   apt-get) install="${sudo}apt-get update && ${sudo}apt-get install -y --no-install-recommends" ;;
-  dnf) install="${sudo}dnf install -y" ;;
   pacman) install="${sudo}pacman -S --needed" ;;
   brew) install='brew install' packages=("${formulae[@]}") ;;
   conda) install='conda env update -f environment.yml' packages=() ;;
-  *) install='# Install what your system offers for these packages of Debian:' ;;
+  *) install= ;;
 esac
 if [[ -z $manager && $OSTYPE == darwin* ]]; then
   install='brew install' packages=("${formulae[@]}") remark='  # needs Homebrew: https://brew.sh'
 fi
 if [[ -n $print ]]; then
+  [[ -n $install ]] || exit 1
   echo "$install ${packages[*]}$remark"
   exit
 fi
@@ -144,7 +145,7 @@ if [[ $manager != apt-get ]]; then
   for tool in "${tools[@]}"; do command -v "$tool" >/dev/null || missing+=("$tool"); done
   ((${#missing[@]})) || exit 0
   echo "These programs are missing: ${missing[*]}" >&2
-  [[ $manager != brew && $manager != conda ]] || fail 'Please install them, and try again.'
+  [[ -n $install && $manager != brew && $manager != conda ]] || fail 'Please install them, and try again.'
   fail 'Please run this command, and try again:' '' "  $install ${packages[*]}$remark"
 fi
 

@@ -50,15 +50,19 @@ class DependenciesTest(FakeSystemTest):
         self.add("sudo", '[ "$1" = -n ] || exec "$@"')
         self.add("apt-get", f'case "$*" in *{failing}*) exit 100; esac; echo apt-get "$@"')
 
-    def test_each_package_manager_gets_its_own_command(self):
-        commands = {"pacman": r"pacman -S --needed gcc .* grpc ", "dnf": r"dnf install -y gcc-c\+\+ .* grpc-devel "}
-        for manager, command in commands.items():
-            self.add(f"{manager} cmake")
-            result = self.call("deps.sh server")
-            self.assertEqual(result.returncode, 1)
-            self.assertIn("missing: g++ ninja ", result.stderr)
-            self.assertRegex(result.stderr, command)
-            self.assertIn(WITHOUT_ROOT, result.stderr)
+    def test_pacman_gets_its_own_command(self):
+        self.add("pacman cmake")
+        result = self.call("deps.sh server")
+        self.assertEqual(result.returncode, 1)
+        self.assertIn("missing: g++ ninja ", result.stderr)
+        self.assertRegex(result.stderr, r"pacman -S --needed gcc .* grpc ")
+        self.assertIn(WITHOUT_ROOT, result.stderr)
+
+    def test_fedora_is_sent_to_conda(self):
+        self.add("dnf")
+        message = self.call("deps.sh server").stderr
+        self.assertIn(WITHOUT_ROOT, message)
+        self.assertNotRegex(message, "dnf|this command")
 
     def test_homebrew_installs_only_missing_formulae_without_sudo(self):
         self.add(f"{self.BUILD_TOOLS} sudo python3")
@@ -131,6 +135,36 @@ class BuildTest(FakeSystemTest):
         cache.write_text(f"CMAKE_HOME_DIRECTORY:INTERNAL={self.root}\n")
         self.assertEqual(self.call("build.sh dev 1", CONDA_PREFIX=self.root).returncode, 0)
         self.assertFalse(cache.exists())
+
+    def test_system_compiler_ignores_conda_environments_whether_active_or_only_in_the_path(self):
+        self.add("cmake", 'echo "$@"')
+        self.add("deps.sh", "true", "tools")
+        (self.root / "conda/conda-meta").mkdir(parents=True)
+        self.call("build.sh dev 1", CONDA_PREFIX="/active", PATH=f"{self.root}/conda/bin:{self.root}/bin")
+        self.assertIn(f"IGNORE_PREFIX_PATH=/active;{self.root}/conda ", (self.root / "build/dev/configure.log").read_text())
+
+    def test_failed_configuration_keeps_no_cache_and_is_repeated_only_if_it_had_one(self):
+        self.add("deps.sh", "true", "tools")
+        cache, attempts = self.root / "build/dev/CMakeCache.txt", self.root / "attempts"
+        self.add("cmake", f"""[ "$1" = --preset ] || exit 0; echo >>attempts
+                              echo CMAKE_HOME_DIRECTORY:INTERNAL={self.root} >>{cache}
+                              ! grep -q outdated {cache} && [ -z "$BROKEN" ]""")
+
+        def build(**environment):
+            attempts.write_text("")
+            return self.call("build.sh dev 1", **environment).returncode, len(attempts.read_text()), cache.exists()
+
+        self.assertEqual(build(BROKEN="yes"), (1, 1, False))
+        self.assertEqual(build(), (0, 1, True))
+        cache.write_text(cache.read_text() + "outdated\n")
+        self.assertEqual(build(), (0, 2, True))
+        self.assertEqual(build(BROKEN="yes"), (1, 2, False))
+
+    def test_git_for_windows_leaves_line_endings_alone(self):
+        shutil.copy(ROOT / ".gitattributes", self.root)
+        for command in ("init", "add .gitattributes tools", "-c core.autocrlf=true checkout-index --all --prefix=clone/"):
+            subprocess.run(["git", *command.split()], cwd=self.root, check=True, capture_output=True)
+        self.assertNotIn(b"\r\n", (self.root / "clone/tools/deps.sh").read_bytes())
 
     def test_make_build_uses_the_preset(self):
         self.assertIn("build.sh asan ", subprocess.check_output(["make", "-n", "build", "PRESET=asan"], cwd=ROOT, text=True))

@@ -16,8 +16,6 @@ runs:
       run: |
         if [[ $RUNNER_OS == macOS ]]; then
           brew install ccache
-        elif command -v dnf >/dev/null; then
-          dnf install --assumeyes ccache
         else
           sudo=$(command -v sudo || true)
           $sudo apt-get update
