@@ -10,7 +10,7 @@ set -uo pipefail
 cd "$(dirname "$0")/.."
 
 steps=(version ci engine lint files debian containers arm64 upgrade openapi portable debian13 newest macos asan tsan
-       mutants sim conformance hostile libraries fuzz soak)
+       mutants sim conformance exhaustive hostile libraries fuzz soak)
 results=build/release-check
 first_supported=5c16c06f  # has the formats of 0.1.0, and stands in for a release until one is tagged
 version=$(sed -n 's/^project(raftly VERSION \([0-9.]*\).*/\1/p' CMakeLists.txt)
@@ -98,6 +98,11 @@ step_sim() {
 }
 
 step_conformance() { make conformance DEEP=1; }
+step_exhaustive() {
+  tools/build.sh release "$(nproc)" lab_test storage_test
+  build/release/bin/lab_test --gtest_filter='Exhaustive*'
+  build/release/bin/storage_test --gtest_filter='Exhaustive*'
+}
 step_hostile() {
   tools/build.sh release "$(nproc)" core_test
   RAFTLY_FUZZ_MESSAGES=10000000 build/release/bin/core_test --gtest_filter='Fuzz.*'

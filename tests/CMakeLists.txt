@@ -42,16 +42,18 @@ endfunction()
 
 # raftly_add_program(<program> <labels>) adds the ctest entries of a GoogleTest binary: <program>, or <program>.1 and so on.
 function(raftly_add_program program labels)
+  # The release check runs the exhaustive tests.
+  set(command $<TARGET_FILE:${program}> --gtest_filter=-Exhaustive*)
   set(shards ${shards_of_${program}})
   if(NOT shards)
-    raftly_add_entry(${program} ${program} $<TARGET_FILE:${program}>)
+    raftly_add_entry(${program} ${program} ${command})
     set_tests_properties(${program} PROPERTIES LABELS "${labels}")
     return()
   endif()
   foreach(shard RANGE 1 ${shards})
     set(entry ${program}.${shard})
     math(EXPR index "${shard} - 1")
-    raftly_add_entry(${entry} ${program} $<TARGET_FILE:${program}>
+    raftly_add_entry(${entry} ${program} ${command}
                      --gtest_output=xml:${PROJECT_BINARY_DIR}/test-reports/${entry}.xml)
     # The cost makes ctest start the shards first, so that the short programs fill the gaps at the end.
     set_tests_properties(${entry} PROPERTIES LABELS "${labels}" COST 1000

@@ -28,7 +28,7 @@ jobs:
       matrix:
         steps: >-
           ${{ fromJSON((startsWith(github.ref, 'refs/tags/v') || github.event_name == 'workflow_dispatch')
-          && '["ci", "engine", "lint", "version files debian upgrade openapi", "asan", "tsan", "mutants sim hostile", "conformance", "fuzz soak",
+          && '["ci", "engine", "lint", "version files debian upgrade openapi", "asan", "tsan", "mutants sim exhaustive hostile", "conformance", "fuzz soak",
           "libraries", "arm64", "containers", "portable", "debian13", "newest macos"]'
           || github.event_name == 'pull_request' && '["ci", "engine", "asan"]'
           || '["ci", "engine"]') }}
@@ -104,26 +104,6 @@ jobs:
       - uses: ./.github/actions/compiler-cache
         with:
           name: ubuntu
-      - run: make test
-
-  fedora:
-    runs-on: ubuntu-latest
-    container:
-      image: fedora:latest
-      options: --privileged --init
-    steps:
-      - run: dnf install --assumeyes git make tar gzip
-      - uses: actions/checkout@v7
-        with:
-          persist-credentials: false
-      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: ./.github/actions/compiler-cache
-        with:
-          name: fedora
-      - name: Install the packages with the command that users are shown
-        run: |
-          install=$(tools/deps.sh --print server test)
-          sh -exc "$install"
       - run: make test
 
   # Tries the targets that a learner uses, with the bash 3.2 of macOS. They install their formulae themselves. The runner

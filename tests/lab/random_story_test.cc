@@ -43,7 +43,7 @@ Experiment FailingExperiment(const std::vector<std::string>& off) {
 }
 
 // The page "Find a bug" shows these figures.
-TEST(QuickBugs, AreFoundWithinTheStatedNumberOfSeeds) {
+TEST(ExhaustiveQuickBugs, AreFoundWithinTheStatedNumberOfSeeds) {
   const auto bugs = nlohmann::json::parse(std::ifstream(RAFTLY_TEST_SOURCE_DIR "/../../lab/quick_bugs.json"));
   ASSERT_GT(bugs.size(), 20u);
   for (const auto& bug : bugs) {
@@ -89,9 +89,11 @@ INSTANTIATE_TEST_SUITE_P(Protections, ShrunkSeed,
                                            ExpectedStory{{"vote_persistence"}, "has forgotten that in its restart", 0},
                                            ExpectedStory{{"quorum_commit"}, "Without a majority", 0},
                                            ExpectedStory{{"joint_consensus"}, "Two lists of members", 0},
-                                           ExpectedStory{{"deduplication"}, "twice", 4},
-                                           ExpectedStory{
-                                               {"read_confirmation", "check_quorum"}, "based on outdated data", 4}),
+                                           ExpectedStory{{"deduplication"}, "twice", 4}),
+                         [](const auto& test) { return test.param.off.front(); });
+INSTANTIATE_TEST_SUITE_P(Exhaustive, ShrunkSeed,
+                         ::testing::Values(ExpectedStory{
+                             {"read_confirmation", "check_quorum"}, "based on outdated data", 4}),
                          [](const auto& test) { return test.param.off.front(); });
 
 TEST(RandomShrinking, IsRepeatableAndReportsItsProgress) {

@@ -476,13 +476,28 @@ class EveryBit : public LogRepairTest {
       all_.push_back(std::move(entry));
     }
   }
-  // Damages each byte of each file in turn, and checks that the log is always restored with a peer's help.
-  void ExpectRepairedEverywhere(const std::function<void(const std::string& path, size_t at)>& damage,
-                                size_t step = 1) {
+
+  using Damage = std::function<void(const std::string& path, size_t at)>;
+  using Selection = bool (*)(std::string_view bytes, size_t at);
+
+  template <size_t Step>
+  static bool Every(std::string_view, size_t at) {
+    return at % Step == 0;
+  }
+  // Leaves out most of the zeros that fill raft.end.
+  static bool NearDataOrSectorEdge(std::string_view bytes, size_t at) {
+    constexpr size_t kNear = 16, kSector = 512;
+    const std::string_view around = bytes.substr(at - std::min(at, kNear), 2 * kNear + 1);
+    return around.find_first_not_of('\0') != around.npos || (at + 1) % kSector <= 2;
+  }
+
+  // Damages the selected bytes of each file in turn, and checks that the log is always restored with a peer's help.
+  void ExpectRepaired(const Damage& damage, Selection selected) {
     WriteHistory();
     const auto complete = files_.Everything();
     for (const auto& [path, bytes] : complete) {
-      for (size_t at = 0; at < bytes.size(); at += step) {
+      for (size_t at = 0; at < bytes.size(); ++at) {
+        if (!selected(bytes, at)) continue;
         SCOPED_TRACE(path + " " + std::to_string(at));
         files_ = FaultyFiles();
         for (const auto& [name, contents] : complete) files_.Put(name, contents);
@@ -500,34 +515,35 @@ class EveryBit : public LogRepairTest {
     }
   }
 
-  Entries all_;
-};
-
-TEST_F(EveryBit, FlippedBitIsRepaired) {
-  ExpectRepairedEverywhere([&](const std::string& path, size_t at) {
+  const Damage flip_bit_ = [this](const std::string& path, size_t at) {
     std::string bytes = files_.Contents(path);
     bytes[at] = static_cast<char>(bytes[at] ^ (1 << at % 8));
     files_.Put(path, bytes);
-  });
-}
+  };
+  const Damage shorten_ = [this](const std::string& path, size_t at) {
+    files_.Put(path, files_.Contents(path).substr(0, at));
+  };
+  Entries all_;
+};
+using ExhaustiveEveryBit = EveryBit;
 
-TEST_F(EveryBit, ShortenedFileIsRepaired) {
-  ExpectRepairedEverywhere(
-      [&](const std::string& path, size_t at) { files_.Put(path, files_.Contents(path).substr(0, at)); });
-}
+TEST_F(EveryBit, FlippedBitIsRepaired) { ExpectRepaired(flip_bit_, NearDataOrSectorEdge); }
+TEST_F(EveryBit, ShortenedFileIsRepaired) { ExpectRepaired(shorten_, NearDataOrSectorEdge); }
+TEST_F(ExhaustiveEveryBit, FlippedBitIsRepaired) { ExpectRepaired(flip_bit_, Every<1>); }
+TEST_F(ExhaustiveEveryBit, ShortenedFileIsRepaired) { ExpectRepaired(shorten_, Every<1>); }
 
 TEST_F(EveryBit, UnreadableByteIsRepaired) {
-  ExpectRepairedEverywhere([&](const std::string& path, size_t at) { files_.unreadable[path] = at; }, 100);
+  ExpectRepaired([&](const std::string& path, size_t at) { files_.unreadable[path] = at; }, Every<100>);
 }
 
 // Deletes each log file in turn, except the first. Without its first file, a log looks compacted rather than corrupt.
 // That loss is detected elsewhere, when the node finds no snapshot that covers the missing entries.
 TEST_F(EveryBit, DeletedFileAfterTheFirstIsRepaired) {
-  ExpectRepairedEverywhere(
+  ExpectRepaired(
       [&](const std::string& path, size_t) {
         if (path != kLog) files_.Remove(path).IgnoreError();
       },
-      1000);
+      Every<1000>);
 }
 
 TEST_F(LogRepairTest, ReplacedRangeIncludesConflictingEntriesThatASnapshotCovers) {
