@@ -19,6 +19,9 @@ namespace {
 constexpr Duration kMinElectionLogInterval = std::chrono::seconds(1);
 // Maximum interval between log lines about elections while there is no leader.
 constexpr Duration kMaxElectionLogInterval = std::chrono::minutes(1);
+// A peer is silent if it has not answered its leader for this many election timeouts, and at least for kMinSilence.
+constexpr int kSilentElectionTimeouts = 3;
+constexpr Duration kMinSilence = std::chrono::seconds(1);
 
 template <class Tag>
 std::string Number(Counter<Tag> counter) {
@@ -94,22 +97,49 @@ void NodeLogger::On(const RepairEvent& event) {
 
 void NodeLogger::OnStep(Time now, const RaftCore& core) {
   now_ = now;
-  if (unreachable_.empty()) return;
-  std::vector<NodeId> responded;
-  for (const auto& [peer, progress] : core.progress()) {
-    const auto failed = unreachable_.find(peer);
-    // Look for unreachable peers that have replied again. Skip a peer that has not replied in this term at all, because
-    // its last_contact() is not the time of a real reply.
-    if (failed == unreachable_.end() || !progress.confirmed()) continue;
-    if (progress.last_contact() > failed->second) responded.push_back(peer);
+  // The time in which this node was frozen is not the silence of its peers.
+  if (now > std::exchange(last_step_, now) + 2 * core.timings().election_timeout) awake_since_ = now;
+  for (const auto& [peer, progress] : core.progress()) WatchPeer(peer, progress, core.timings());
+  for (auto& [peer, link] : links_) {
+    if (link.damper.Settle(now)) LogReachability(peer, link.failure);
   }
-  for (const NodeId& peer : responded) MarkReachable(peer);
+  if (leader_damper_.Settle(now))
+    log_.Info("leader has stopped changing", {{"leader", OrNone(core.leader())}, {"term", Number(core.term())}});
+}
+
+void NodeLogger::WatchPeer(const NodeId& peer, const Progress& progress, const Timings& timings) {
+  Link& link = links_[peer];
+  // A new term and new timings also advance last_contact(), so it alone proves no reply.
+  const bool has_answered = std::exchange(link.answered, progress.confirmed()) < progress.confirmed();
+  if (has_answered && !link.failure.empty() && progress.last_contact() > link.failed_at) SetReachability(peer, {});
+  // A peer that rejects this node is not silent, and has a log line of its own.
+  if (!link.failure.empty() || progress.state() == Progress::State::kRejected) return;
+  const Duration limit = std::max(kMinSilence, kSilentElectionTimeouts * timings.election_timeout);
+  if (now_ >= std::max(progress.last_contact(), awake_since_) + limit)
+    SetReachability(peer, absl::StrCat("no reply for ", limit / std::chrono::milliseconds(1), " ms"));
+}
+
+void NodeLogger::SetReachability(const NodeId& peer, std::string failure) {
+  Link& link = links_[peer];
+  const bool changed = link.failure.empty() != failure.empty();
+  if (!failure.empty()) link.failed_at = now_;
+  link.failure = std::move(failure);
+  if (!changed) return;
+  if (link.damper.OnChange(now_))
+    log_.Warn("peer keeps failing and returning: this is not logged until it stops", {{"peer", peer}});
+  if (!link.damper.flapping()) LogReachability(peer, link.failure);
+}
+
+void NodeLogger::LogReachability(const NodeId& peer, const std::string& failure) const {
+  if (failure.empty()) return log_.Info("peer reachable again", {{"peer", peer}});
+  log_.Warn("peer unreachable", {{"peer", peer}, {"reason", failure}});
 }
 
 void NodeLogger::On(const CallFailed& event) {
   if (IsPeerRejected(event.why)) return RejectedBy(event.peer, std::string(event.why.message()));
-  const bool first = unreachable_.insert_or_assign(event.peer, now_).second;
-  if (first) log_.Warn("peer unreachable", {{"peer", event.peer}, {"reason", std::string(event.why.message())}});
+  // A timeout is news from seconds ago, and the peer may have answered since. WatchPeer notices silence sooner.
+  if (absl::IsDeadlineExceeded(event.why)) return;
+  SetReachability(event.peer, event.why.message().empty() ? event.why.ToString() : std::string(event.why.message()));
 }
 
 void NodeLogger::On(const RequestMisdirected& event) {
@@ -140,6 +170,7 @@ void NodeLogger::On(const OldCopyFound& event) {
 }
 
 void NodeLogger::OnMembersChanged(const Members& members) {
+  std::erase_if(links_, [&](const auto& link) { return !members.nodes.contains(link.first); });
   if (!std::exchange(members_, members) && !members.nodes.empty()) WarnOfIgnoredSettings();
 }
 
@@ -222,10 +253,6 @@ void NodeLogger::On(const FatalError& event) {
              {{"reason", event.why.ToString()}});
 }
 
-void NodeLogger::MarkReachable(const NodeId& peer) {
-  if (unreachable_.erase(peer) > 0) log_.Info("peer reachable again", {{"peer", peer}});
-}
-
 // Whether to omit the log line about this election. While there is no leader, the first election is logged, and later
 // ones at growing intervals.
 bool NodeLogger::ShouldSuppress(const ElectionStarted& event) {
@@ -245,7 +272,7 @@ bool NodeLogger::ShouldSuppress(const ElectionStarted& event) {
 }
 
 void NodeLogger::LogEvent(const ElectionStarted& event) {
-  if (ShouldSuppress(event)) return;
+  if (ShouldSuppress(event) || leader_damper_.flapping()) return;
   const bool pre_vote = event.role == Role::kPreCandidate;
   const char* reason = ReasonOf(event.reason);
   log_.Info(pre_vote ? "pre-vote started" : "election started",
@@ -259,7 +286,7 @@ void NodeLogger::LogEvent(const ElectionStarted& event) {
 void NodeLogger::LogEvent(const RoleChanged& event) {
   const bool campaign =
       event.to == Role::kPreCandidate || event.to == Role::kCandidate || event.reason == RoleReason::kHigherTerm;
-  if (campaign && search_.suppressed) return;
+  if ((campaign && search_.suppressed) || leader_damper_.flapping()) return;
   log_.Info("role changed", {{"from", std::string(ToString(event.from))},
                              {"to", std::string(ToString(event.to))},
                              {"term", Number(event.term)},
@@ -268,11 +295,19 @@ void NodeLogger::LogEvent(const RoleChanged& event) {
 
 void NodeLogger::LogEvent(const LeaderChanged& event) {
   if (!event.leader.empty()) search_ = {};
-  log_.Info("leader changed", {{"leader", OrNone(event.leader)}, {"term", Number(event.term)}});
-  MarkReachable(event.leader);
+  if (leader_damper_.OnChange(now_))
+    log_.Warn("this node keeps losing its leader: elections are not logged until that stops",
+              {{"term", Number(event.term)}});
+  if (!leader_damper_.flapping())
+    log_.Info("leader changed", {{"leader", OrNone(event.leader)}, {"term", Number(event.term)}});
+  if (event.leader.empty() || event.leader == advice_.self) return;
+  SetReachability(event.leader, {});
+  // A follower does not call the other followers, so it would not see them return.
+  std::erase_if(links_, [&](const auto& link) { return link.first != event.leader; });
 }
 
 void NodeLogger::LogEvent(const VoteCast& event) {
+  if (leader_damper_.flapping()) return;
   log_.Info("vote cast", {{"candidate", event.candidate}, {"term", Number(event.term)}});
 }
 
@@ -307,7 +342,7 @@ void NodeLogger::LogEvent(const MessageRejected& event) {
 
 // Rejected pre-votes are frequent and harmless, so they are only logged at level debug.
 void NodeLogger::LogEvent(const VoteRejected& event) {
-  if (event.pre_vote && !log_.IsEnabled(LogLevel::kDebug)) return;
+  if ((event.pre_vote || leader_damper_.flapping()) && !log_.IsEnabled(LogLevel::kDebug)) return;
   const auto suppressed_count = votes_.Allow(
       absl::StrCat(event.pre_vote ? "pre-vote " : "vote ", event.candidate, static_cast<int>(event.why)), now_);
   if (!suppressed_count) return;

@@ -7,6 +7,7 @@
 #include <string>
 
 #include <functional>
+#include "library/logging/flap_damper.h"
 #include "library/logging/log.h"
 #include "library/logging/log_rate_limiter.h"
 #include "raft/membership/cure.h"
@@ -33,6 +34,7 @@ class NodeLogger : public NodeObserver {
     std::visit([this](const auto& one) { On(one); }, event);
   }
   void OnMembersChanged(const Members& members) override;
+  void OnInput(Time now, const Input&, const RaftCore&) override { now_ = now; }
   void OnStep(Time now, const RaftCore& core) override;
   // Logs that a message's sender id does not match the sender's TLS certificate. Call it on the node's event loop.
   void OnPeerIdentityMismatch(const NodeId& claimed, const std::string& why, Time now);
@@ -76,15 +78,27 @@ class NodeLogger : public NodeObserver {
   void LogEvent(const VoteRejected& event);
   bool ShouldSuppress(const ElectionStarted& event);
   void RejectedBy(const NodeId& peer, const std::string& why);
-  void MarkReachable(const NodeId& peer);
+  void WatchPeer(const NodeId& peer, const Progress& progress, const Timings& timings);
+  // An empty `failure` means that the peer is reachable.
+  void SetReachability(const NodeId& peer, std::string failure);
+  void LogReachability(const NodeId& peer, const std::string& failure) const;
   void WarnOfIgnoredSettings() const;
   LogField HowToReplace(const NodeId& node) const;
 
   const Logger& log_;
   const Advice advice_;
   // All following fields are used only on the node's event loop.
-  Time now_ = Time::min();              // the time passed to the latest RaftEvent or OnStep
-  std::map<NodeId, Time> unreachable_;  // unreachable peers, with the time of the latest failed call
+  Time now_ = Time::min();  // the time passed to the latest RaftEvent, OnInput or OnStep
+  Time last_step_ = Time::min();
+  Time awake_since_ = Time::min();  // when this node last continued after a pause
+  struct Link {
+    std::string failure;  // why the peer is unreachable; empty if it is not
+    Time failed_at;
+    CallId answered;  // the latest append that the peer has answered
+    FlapDamper damper;
+  };
+  std::map<NodeId, Link> links_;
+  FlapDamper leader_damper_;
   // Tracks the elections that this node has started since it last had a leader, so that only some of them are logged.
   struct Search {
     uint64_t campaigns = 0;

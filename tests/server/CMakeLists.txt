@@ -20,7 +20,8 @@ raftly_test(server_fuzz_test SOURCES api/fuzz_client.cc api/fuzz_requests.cc api
             LIBS raftly_api raftly_json absl::str_format absl::strings)
 
 raftly_test(admin_test
-  SOURCES admin/log_test.cc admin/node_logger_test.cc admin/data_dir_tools_test.cc admin/options_test.cc admin/local_address_test.cc
+  SOURCES admin/log_test.cc admin/node_logger_test.cc ../core/support/driver.cc ../core/support/notation.cc
+          admin/data_dir_tools_test.cc admin/options_test.cc admin/local_address_test.cc
           admin/interruption_test.cc ../library/journal.cc admin/cluster_joiner_test.cc
           admin/memory_size_test.cc ../support/process.cc admin/flag_sources_test.cc admin/credentials_test.cc
           ../support/certificates.cc

@@ -11,6 +11,7 @@
 
 #include "absl/strings/str_split.h"
 #include "raft/state/errors.h"
+#include "tests/core/support/driver.h"
 
 namespace raftly {
 namespace {
@@ -56,6 +57,19 @@ class NodeLoggerTest : public testing::Test {
     Happens(CommitAdvanced{});
     logger_.OnEvent(CallFailed{peer, why});
   }
+  // Lets `leader_` send heartbeats for `duration`. Its peer b always answers.
+  void Leads(Duration duration, bool c_answers) {
+    for (const Time end = leader_.now() + duration; leader_.now() < end;) {
+      leader_.FinishWrites();
+      leader_.Wait(leader_.core().timings().heartbeat);
+      leader_.AnswerFrom("b", Accept(leader_.core().term().value));
+      leader_.AnswerFrom("c", c_answers ? Accept(leader_.core().term().value) : kNoAnswer);
+      Steps();
+    }
+  }
+  void Steps() { logger_.OnStep(now_ = leader_.now(), leader_.core()); }
+
+  DrivenNode leader_ = Leader();
 
  private:
   LogPipe pipe_;
@@ -151,6 +165,64 @@ TEST_F(NodeLoggerTest, RejectionByPeerIsLoggedOncePerMinute) {
   After(61s);
   CallFails("b", PeerRejectedError("b rejects a: not a member of this cluster"));
   EXPECT_THAT(Lines(), ElementsAre(HasSubstr("not_logged=99")));
+}
+
+TEST_F(NodeLoggerTest, LeaderLogsOneLineWhenAPeerFallsSilentAndOneWhenItReturns) {
+  Leads(1s, true);
+  Leads(900ms, false);
+  EXPECT_THAT(Lines(), IsEmpty());
+  Leads(2s, false);
+  leader_.Step(TimingsChanged{leader_.core().timings()});
+  Leads(2s, false);
+  EXPECT_THAT(Lines(), ElementsAre(HasSubstr("peer unreachable peer=c")));
+  for (int i = 0; i < 100; ++i) {
+    Leads(50ms, true);
+    CallFails("c", absl::DeadlineExceededError("a heartbeat from before the return"));
+  }
+  EXPECT_THAT(Lines(), ElementsAre(HasSubstr("peer reachable again peer=c")));
+}
+
+TEST_F(NodeLoggerTest, FrozenLeaderDoesNotBlameItsPeers) {
+  Leads(1s, true);
+  leader_.AdvanceClock(5s);
+  Steps();
+  EXPECT_THAT(Lines(), IsEmpty());
+}
+
+TEST_F(NodeLoggerTest, FollowerLogsARefusedConnectionButNoTimeout) {
+  CallFails("b", absl::DeadlineExceededError("no response"));
+  for (int i = 0; i < 100; ++i) CallFails("c", absl::UnavailableError("connection refused"));
+  EXPECT_THAT(Lines(), ElementsAre(HasSubstr("peer unreachable peer=c")));
+}
+
+TEST_F(NodeLoggerTest, FlappingPeerIsReportedOnceAndThenWithItsFinalState) {
+  for (int i = 0; i < 100; ++i) {
+    Leads(100ms, true);
+    CallFails("c", absl::UnavailableError("connection reset"));
+  }
+  EXPECT_THAT(Lines(), testing::AllOf(SizeIs(8), testing::Contains(HasSubstr("keeps failing and returning"))));
+  Leads(11s, true);
+  EXPECT_THAT(Lines(), ElementsAre(HasSubstr("peer reachable again peer=c")));
+}
+
+TEST_F(NodeLoggerTest, RepeatedOutagesWithPausesAreAllLogged) {
+  for (int i = 0; i < 10; ++i) {
+    Leads(2s, false);
+    Leads(3s, true);
+  }
+  EXPECT_THAT(Lines(), SizeIs(20));
+}
+
+TEST_F(NodeLoggerTest, FollowerOnALossyLinkDoesNotLogEachLossOfItsLeader) {
+  for (int i = 0; i < 100; ++i) {
+    Leads(300ms, true);
+    Happens(LeaderChanged{{}, Term{1}});
+    Happens(ElectionStarted{Role::kPreCandidate, Term{2}, ElectionReason::kTimeout, "b"});
+    Happens(LeaderChanged{"b", Term{1}});
+  }
+  EXPECT_THAT(Lines(), testing::AllOf(SizeIs(12), testing::Contains(HasSubstr("keeps losing its leader"))));
+  Leads(11s, true);
+  EXPECT_THAT(Lines(), ElementsAre(HasSubstr("leader has stopped changing")));
 }
 
 }  // namespace
