@@ -1119,7 +1119,8 @@ paths:
       summary: Stream the state and changes of the cluster as Server-Sent Events
       description: |
         Each event has an `id:` line, a `data:` line with an Event as JSON, and a blank line. The stream sends `status`
-        immediately and then every 500 ms. In between it reports changes: `leader_change`, `term_change`, `node_down`
+        immediately, every 500 ms, and whenever a node's role or term has changed.
+        It also reports changes: `leader_change`, `term_change`, `node_down`
         and `node_up`. After 5 s without an event it sends a comment. Each node serves at most 64 streams. Slow clients
         miss events.
       parameters:
@@ -2267,7 +2268,7 @@ components:
         failures_tolerated:
           type: integer
           minimum: -1
-          description: 'how many more voters may fail; -1 if this node sees no working majority'
+          description: 'how many more voters may fail; at most 0 while a fault is injected; -1 if this node sees no working majority'
         problems:
           type: array
           items: { $ref: '#/components/schemas/Problem' }

@@ -88,6 +88,21 @@ TEST_F(Events, EventsNameTheirNodeAndThePreviousLeader) {
   EXPECT_NE(change->event["data"]["to"], cluster_.Name(leader));
 }
 
+TEST_F(Events, ANewLeaderComesWithTheStatusOfTheSamePoll) {
+  EventStream stream(cluster_.http_port(1));
+  ASSERT_TRUE(stream.Await("status"));
+  // A slow reader gets only the newest status, so a transfer may fail to show this. The periodic status alone would
+  // coincide with one transfer in five.
+  int in_a_row = 0;
+  EXPECT_TRUE(Eventually([&] {
+    if (Post(1, "/api/cluster/leader", R"({"id":")" + cluster_.Name(Follower()) + "\"}").status != 200) return false;
+    const auto change = stream.Await("leader_change");
+    const auto status = stream.Await("status");
+    in_a_row = change && status && change->event["timestamp"] == status->event["timestamp"] ? in_a_row + 1 : 0;
+    return in_a_row == 5;
+  }));
+}
+
 TEST_F(Events, ReconnectWithLastEventIdDeliversMissedEvents) {
   EventStream steady(cluster_.http_port(1));
   std::string last_id;

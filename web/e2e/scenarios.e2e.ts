@@ -151,6 +151,16 @@ describe("a complete run", () => {
   });
 });
 
+it("runs the five scenarios one after the other without a confirmation", { timeout: 300_000 }, async () => {
+  await dashboard.field("Auto-heal delay").fill("3");
+  for (const id of ["happy-path", "leader-crash", "minority-partition", "packet-loss", "slow-follower"]) {
+    await dashboard.go(`#/scenarios/${id}`);
+    await dashboard.page.locator(`[data-scenario="${id}"]`).waitFor();
+    await dashboard.press("Run");
+    expect((await verdict(id)).text).not.toContain("no fault was injected");
+  }
+});
+
 describe("a run that ends early", () => {
   it("heals when it is cancelled", async () => {
     await dashboard.field("Auto-heal delay").fill("30");

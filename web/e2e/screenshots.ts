@@ -10,6 +10,7 @@ import { eventually } from "./support/eventually";
 const DOCS = new URL("../../docs/", import.meta.url).pathname;
 // Close to the default timings, but long enough that a busy machine does not cause elections.
 const TIMINGS = { election_timeout_ms: 400, heartbeat_ms: 60 };
+const DEFAULT_TIMINGS = { election_timeout_ms: 150, heartbeat_ms: 50 };
 const DARK: BrowserContextOptions = { colorScheme: "dark" };
 
 let browser: Browser;
@@ -26,9 +27,9 @@ afterEach(async () => {
 });
 
 // Opens the dashboard of a follower, which can still write when the leader is isolated.
-async function open(hash: string, options: BrowserContextOptions = {}): Promise<void> {
-  const follower = (await cluster.leader()) === "node1" ? "node2" : "node1";
-  dashboard = await Dashboard.open(browser, cluster.url(follower), hash, { deviceScaleFactor: 1, ...options });
+async function open(hash: string, options: BrowserContextOptions = {}, of = cluster): Promise<void> {
+  const follower = (await of.leader()) === "node1" ? "node2" : "node1";
+  dashboard = await Dashboard.open(browser, of.url(follower), hash, { deviceScaleFactor: 1, ...options });
   await dashboard.waitForPill("health", "Healthy");
 }
 
@@ -78,14 +79,17 @@ it(
   },
 );
 
-it("the picture and the verdict of a scenario", async () => {
-  await open("#/scenarios/leader-crash", { viewport: { width: 1280, height: 692 }, reducedMotion: "reduce" });
-  // The picture includes the seconds before and after the run.
+it("a scenario after the election, while the old leader is still isolated", async ({ onTestFinished }) => {
+  const fresh = await TestCluster.start(["node1", "node2", "node3"], DEFAULT_TIMINGS);
+  onTestFinished(() => fresh.stop());
+  const options = { viewport: { width: 1280, height: 692 }, deviceScaleFactor: 2, reducedMotion: "reduce" } as const;
+  await open("#/scenarios/leader-crash", options, fresh);
+  // The picture includes the seconds before the run.
   await dashboard.page.waitForTimeout(3_000);
   await dashboard.press("Run");
-  await dashboard.page.locator('[data-outcome="passed"]').waitFor();
-  await dashboard.waitForPill("health", "Healthy");
-  await dashboard.page.waitForTimeout(3_000);
+  await dashboard.page.locator('[data-scenario] li[data-status="done"]').nth(3).waitFor();
+  await dashboard.waitForPill("voters", "2/3");
+  await dashboard.page.waitForTimeout(1_500);
   await shoot("dashboard-failure");
 });
 

@@ -1,6 +1,7 @@
 #include "server/api/events/cluster_watcher.h"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -203,8 +204,10 @@ void ClusterWatcher::PublishStatus(TimePoint now, const std::map<NodeId, NodeRes
   const ClusterView view = Summarize(std::move(rows), WallClockMs());
   leader_ = view.leader_id;
   for (const Event& change : changes_.Next(view)) events_.AddChange(change);
-  if (now < status_due_) return;
-  status_due_ = std::max(status_due_ + kStatusEvery, now + kStatusEvery - kTick);
+  const auto role = [](const NodeSummary& node) { return std::tie(node.id, node.state, node.term); };
+  const bool same_roles = std::ranges::equal(std::exchange(nodes_, view.nodes), view.nodes, {}, role, role);
+  if (same_roles && now < status_due_) return;
+  if (now >= status_due_) status_due_ = std::max(status_due_ + kStatusEvery, now + kStatusEvery - kTick);
   events_.SetLatestState(Topic::kStatus,
                          {.type = "status", .timestamp_ms = view.timestamp_ms, .node = {}, .data = ToJson(view)});
 }

@@ -26,7 +26,7 @@ namespace raftly {
 class ClusterWatcher {
  public:
   static constexpr std::chrono::milliseconds kTick{100};         // how often the nodes' status is polled
-  static constexpr std::chrono::milliseconds kStatusEvery{500};  // how often the status is published
+  static constexpr std::chrono::milliseconds kStatusEvery{500};  // how often an unchanged status is published
   // How often the nodes are polled for their injected faults, log entries, message counters and member lists.
   static constexpr std::chrono::milliseconds kDetailsEvery{250};
   // Polling continues for this long after the last client has disconnected, so that a client that reconnects soon
@@ -99,7 +99,8 @@ class ClusterWatcher {
   ClusterChanges changes_;
   LinkChanges link_changes_;
   std::map<Topic, std::string> published_;
-  NodeId leader_;  // the leader found by the latest poll; empty if there is none
+  NodeId leader_;                   // the leader found by the latest poll; empty if there is none
+  std::vector<NodeSummary> nodes_;  // the result of the latest poll
   TimePoint status_due_{};
   TimePoint details_due_{};
 

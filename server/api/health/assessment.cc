@@ -230,6 +230,12 @@ class Assessment {
     // Without the leader's report, we cannot tell whether an unreachable member still replicates the log.
     tolerance_unknown_ = health_.failures_tolerated == 0 && leader_hidden && ReportOf(health_.leader_id) == nullptr &&
                          health_.voters_available < health_.voters;
+    // The reports show only the leader's links. An injected fault may cut those that the next election needs.
+    const auto has_fault = [](const auto& one) { return !one.second->faults.descriptions.empty(); };
+    if (health_.failures_tolerated > 0 && std::ranges::any_of(reports_, has_fault)) {
+      health_.failures_tolerated = 0;
+      tolerance_unknown_ = true;
+    }
   }
 
   // Whether so many voters have lost their storage that the others are no majority.

@@ -113,7 +113,7 @@ void MemberProblems::NameAddresses(HealthProblem& problem) const {
   }
   const Member& stored = stored_.nodes.at(id);
   const std::string& failing = grpc_fails ? stored.peer_address : stored.client_address;
-  if (!failing.empty()) absl::StrAppend(&problem.evidence, " The stored address of ", id, " is ", failing, ".");
+  if (!failing.empty()) absl::StrAppend(&problem.action, " The stored address of ", id, " is ", failing, ".");
 
   Member better = BetterAddressesOf(id).value_or(stored);
   if (!grpc_fails) better.peer_address = stored.peer_address;

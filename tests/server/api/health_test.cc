@@ -80,6 +80,16 @@ TEST_F(Assessing, InjectedFaultDoesNotExplainAnOlderSilence) {
   EXPECT_THAT(health_.problems[0].action, HasSubstr("gRPC port"));
 }
 
+TEST_F(Assessing, NoFailureIsPromisedToBeSurvivedWhileAFaultIsInjected) {
+  ReportOf("node3").faults.descriptions = {"messages between node2 and node3 are dropped"};
+  Assess();
+  EXPECT_EQ(health_.failures_tolerated, 0);
+  EXPECT_THAT(health_.summary, HasSubstr("cannot tell how many failures it survives"));
+  ReportOf("node3").faults = {};
+  Assess();
+  EXPECT_THAT(health_.summary, HasSubstr("survives the failure of 1 voter"));
+}
+
 TEST_F(Assessing, ShortSilenceIsNoProblem) {
   ReportOf("node1").peers["node3"] = {.match_index = 500, .silent_ms = 999};
   StopAnswering("node3", 999);

@@ -16,3 +16,8 @@ export type Sample = Schemas["HistorySample"];
 export async function readHistory(): Promise<History> {
   return (await request<History>("GET", "/api/cluster/history")).data;
 }
+
+// Whether a majority would remain after another failure, but an injected fault keeps the server from promising that.
+export function faultHidesMargin({ problems, voters, voters_available }: Health): boolean {
+  return voters_available > (voters >> 1) + 1 && problems.some(({ kind }) => kind === "fault_injected");
+}

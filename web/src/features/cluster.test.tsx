@@ -190,7 +190,10 @@ describe("Topology", () => {
     const { container, store } = renderWith(<Topology />, storeWith({ cluster: cluster(), health: health(4) }));
     const ringing = () => container.querySelector(".ring")?.closest<SVGElement>("[data-mark]")?.dataset["mark"];
     expect(ringing()).toBeUndefined();
-    send(store, { type: "leader_change", timestamp: 2, node_id: "node2", data: { from: "node1", to: "node2" } });
+    send(
+      store,
+      status({ ...cluster(3, { node1: { state: "Follower" }, node2: { state: "Leader" } }), leader_id: "node2" }),
+    );
     expect(ringing()).toBe("node2");
   });
 

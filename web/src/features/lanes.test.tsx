@@ -39,14 +39,16 @@ it("shows the fault, both leaders and the old one's return, but no candidate tha
   expect(lane("node2")).toEqual(["Follower in term 3 from 0:00 to 0:03", "Leader in term 4 from 0:03 to 0:09"]);
 });
 
-it("shows a new leader as soon as it is announced, and its term only once that is reported", () => {
+it("draws no two leaders if no report has had two", () => {
   report(cluster(), 0, 1);
   const data = { from: "node1", to: "node2" };
   store.dispatch({ type: "frame", frame: { type: "leader_change", timestamp: 0, node_id: data.to, data }, at: at(2) });
   showChaos();
-  expect(lane("node2")?.slice(1)).toEqual(["Leader from 0:02 to 0:02"]);
+  expect(lane("node2")?.slice(1)).toEqual([]);
   act(() => report(REPLACED, 3, 4));
-  expect(lane("node2")?.slice(1)).toEqual(["Leader in term 4 from 0:02 to 0:04"]);
+  expect(lane("node2")?.slice(1)).toEqual(["Leader in term 4 from 0:03 to 0:04"]);
+  expect(lane("node1")?.[0]).toBe("Leader in term 3 from 0:00 to 0:03");
+  expect([lane("Fault"), lane("Writes")]).toEqual([["none injected"], ["none from this page"]]);
 });
 
 it("leaves a gap where the page received nothing", () => {

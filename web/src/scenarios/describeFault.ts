@@ -1,6 +1,6 @@
 // Texts that tell the user what a fault will do, before the page injects the fault.
 import type { Fault } from "@/api/chaos";
-import type { Health } from "@/api/health";
+import { faultHidesMargin, type Health } from "@/api/health";
 
 export function describeFault(fault: Fault): string {
   switch (fault.kind) {
@@ -31,6 +31,7 @@ export function describeConsequence(fault: Fault, health: Health | null): string
   const { leader_id, failures_tolerated } = health;
   if (failures_tolerated < 0 || !leader_id)
     return `Writes through ${health.assessed_by} fail already. This fault may prolong the outage, or extend it to other nodes.`;
+  if (faultHidesMargin(health)) return "Another fault is active already. Together they may stop all writes.";
   switch (fault.kind) {
     case "isolate":
       return consequenceOfLosing(fault.node, health);

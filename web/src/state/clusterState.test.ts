@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { initialClusterState, PULSE_LIFETIME_MS, reduceClusterState } from "@/state/clusterState";
 import type { Frame } from "@/api/types";
-import { cluster, isolated, status } from "@/test/fixtures";
+import { cluster, health, isolated, status } from "@/test/fixtures";
 
 const after = (frames: Frame[], at = 0) =>
   frames.reduce(
@@ -28,19 +28,26 @@ it("keeps the latest data of each kind", () => {
   expect(clusterState.log).toBe(log);
 });
 
-it("applies a new leader, a new term and a lost node before the next status frame", () => {
+it("takes roles and terms only from a status, so that all nodes are shown at the same moment", () => {
   const { cluster: seen } = after([
     status(cluster(3)),
     { type: "term_change", timestamp: 1, data: { from: 3, to: 4 } },
     { type: "leader_change", timestamp: 1, node_id: "node2", data: { from: "node1", to: "node2" } },
     { type: "node_down", timestamp: 1, node_id: "node1", data: { id: "node1" } },
   ]);
-  expect(seen).toMatchObject({ leader_id: "node2", term: 4 });
-  expect(seen?.nodes.map(({ state, reachable }) => [state, reachable])).toEqual([
-    ["Down", false],
-    ["Leader", true],
-    ["Follower", true],
-  ]);
+  expect(seen).toEqual(cluster(3));
+});
+
+it("counts a lease as a client, unless it has appeared without a client's request", () => {
+  const assessed = (timestamp: number, requests_last_minute: number, leases: number): Frame => {
+    const clients = { active: requests_last_minute + leases > 0, requests_last_minute, watchers: 0, leases };
+    return { type: "health", timestamp, data: health(3, { timestamp, clients }) };
+  };
+  const [idle, request, lease] = [assessed(1, 0, 0), assessed(2, 1, 1), assessed(3, 0, 1)];
+  expect(after([idle, lease]).hasClients).toBe(false);
+  expect(after([lease]).hasClients).toBe(true);
+  expect(after([idle, request, lease]).hasClients).toBe(true);
+  expect(reduceClusterState(after([idle]), { type: "frame", frame: lease, at: 90_000 }).hasClients).toBe(true);
 });
 
 it("ignores events before the first status frame", () => {

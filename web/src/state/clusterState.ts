@@ -1,6 +1,6 @@
 // The state of the cluster according to the latest events of the event stream.
 import type { Health } from "@/api/health";
-import type { ChaosState, Cluster, ClusterLog, ClusterNode, LinkTraffic, Members } from "@/api/types";
+import type { ChaosState, Cluster, ClusterLog, LinkTraffic, Members } from "@/api/types";
 import type { Action } from "@/state/actions";
 
 // The nodes regularly report how many messages they have sent to each other. This is one such report. The page keeps it
@@ -23,6 +23,8 @@ export interface ClusterState {
   assessedAt: number;
   // True if status events keep arriving, but the server has stopped sending new assessments.
   assessmentOverdue: boolean;
+  // Whether the cluster serves clients other than dashboards.
+  hasClients: boolean;
 }
 
 export const initialClusterState: ClusterState = {
@@ -34,6 +36,7 @@ export const initialClusterState: ClusterState = {
   health: null,
   assessedAt: 0,
   assessmentOverdue: false,
+  hasClients: true,
 };
 
 // The page stops trusting a health assessment after this time. The server normally sends about two per second.
@@ -55,7 +58,13 @@ export function reduceClusterState(clusterState: ClusterState, action: Action): 
       };
     case "health":
       if (frame.data.timestamp === clusterState.health?.timestamp) return clusterState;
-      return { ...clusterState, health: frame.data, assessedAt: at, assessmentOverdue: false };
+      return {
+        ...clusterState,
+        health: frame.data,
+        assessedAt: at,
+        assessmentOverdue: false,
+        hasClients: hasClients(frame.data, clusterState, at),
+      };
     case "chaos":
       return { ...clusterState, chaos: frame.data };
     case "commands":
@@ -67,33 +76,19 @@ export function reduceClusterState(clusterState: ClusterState, action: Action): 
       const traffic = [...withoutOld(clusterState.traffic, at), { sequence, at, links: frame.data.links }];
       return { ...clusterState, traffic };
     }
-    // Show the new leader immediately, without waiting for the next periodic status event.
-    case "leader_change":
-      return withCluster(clusterState, (cluster) => ({
-        ...withNode(cluster, frame.data.to, { state: "Leader" }),
-        leader_id: frame.data.to,
-      }));
-    case "term_change":
-      return withCluster(clusterState, (cluster) => ({ ...cluster, term: frame.data.to }));
-    case "node_down":
-      return withCluster(clusterState, (cluster) =>
-        withNode(cluster, frame.data.id, { state: "Down", reachable: false }),
-      );
     default:
       return clusterState;
   }
+}
+
+// A client needs a request to get a lease. So a lease that has appeared without one belongs to a scenario.
+function hasClients({ clients }: Health, before: ClusterState, now: number): boolean {
+  const wasIdle = !before.hasClients && now - before.assessedAt <= ASSESSMENT_TIMEOUT_MS;
+  return wasIdle ? clients.requests_last_minute > 0 || clients.watchers > 0 : clients.active;
 }
 
 function withoutOld(traffic: TrafficFrame[], now: number): TrafficFrame[] {
   return traffic.every((frame) => now - frame.at < PULSE_LIFETIME_MS)
     ? traffic
     : traffic.filter((frame) => now - frame.at < PULSE_LIFETIME_MS);
-}
-
-function withCluster(clusterState: ClusterState, change: (cluster: Cluster) => Cluster): ClusterState {
-  return clusterState.cluster ? { ...clusterState, cluster: change(clusterState.cluster) } : clusterState;
-}
-
-function withNode(cluster: Cluster, id: string, change: Partial<ClusterNode>): Cluster {
-  return { ...cluster, nodes: cluster.nodes.map((node) => (node.id === id ? { ...node, ...change } : node)) };
 }

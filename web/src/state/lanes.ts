@@ -64,11 +64,6 @@ function rolesAfter(frame: Frame, recent: Seen[]): NodeRole[] | undefined {
   switch (frame.type) {
     case "status":
       return frame.data.nodes.map(({ id, state, term }) => ({ id, state, term }));
-    // A new leader is announced before the next status, and may commit a write in between. The event lacks the term.
-    case "leader_change":
-      return before?.map((node) =>
-        node.id === frame.data.to && node.state !== "Leader" ? { id: node.id, state: "Leader", term: 0 } : node,
-      );
     case "chaos":
       return before;
     default:

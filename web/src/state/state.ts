@@ -70,5 +70,5 @@ export function shownHealth(state: State): ShownHealth {
 
 // Whether the user must confirm a fault. Without a current assessment, the page assumes that the cluster has clients.
 export function mustConfirmFaults(state: State): boolean {
-  return currentHealth(state)?.clients.active ?? true;
+  return !currentHealth(state) || state.clusterState.hasClients;
 }

@@ -144,7 +144,7 @@ export function storeWith(clusterState: Partial<State["clusterState"]> = {}, res
     ...initialState,
     connection: { ...initialState.connection, status: "open" },
     ...rest,
-    clusterState: { ...initialState.clusterState, ...clusterState },
+    clusterState: { ...initialState.clusterState, hasClients: !!clusterState.health?.clients.active, ...clusterState },
   });
 }
 

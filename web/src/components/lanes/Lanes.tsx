@@ -43,6 +43,7 @@ export function Lanes({ scenario = "" }: { scenario?: string }) {
             <MarkLane
               key={text}
               title="Fault"
+              empty="none injected"
               marks={marks}
               range={range}
               color={color}

@@ -6,6 +6,8 @@ import { WithShortNames } from "@/components/WithShortNames";
 interface MarkLaneProps<Mark> {
   title: string;
   marks: Mark[];
+  // The text of a lane without marks.
+  empty?: string;
   range: Period;
   color: string;
   labelOf(marks: NoInfer<Mark>[]): string;
@@ -17,6 +19,7 @@ interface MarkLaneProps<Mark> {
 export function MarkLane<Mark extends Period>({
   title,
   marks,
+  empty,
   range,
   color,
   labelOf,
@@ -34,14 +37,14 @@ export function MarkLane<Mark extends Period>({
       <span className="text-muted">{title}</span>
       <div
         role="img"
-        aria-label={marks.map(describe).join("; ") || "none"}
+        aria-label={marks.map(describe).join("; ") || empty}
         data-lane={title}
         className={classNames(
           "relative flex h-6 overflow-hidden text-2xs leading-4 font-medium whitespace-nowrap",
           color,
         )}
       >
-        {marks.length === 0 && <span className="font-normal text-muted">none</span>}
+        {marks.length === 0 && <span className="font-normal text-muted">{empty}</span>}
         {/* The space between the labels shrinks if the last one would stick out. */}
         <span style={{ flexBasis: `${groups[0]?.left ?? 0}%` }} />
         {groups.map((group, i) => (

@@ -12,7 +12,15 @@ export function WriteLanes({ seen, range }: { seen: readonly Seen[]; range: Peri
   const committed = writes.filter((write) => !errors.includes(write));
   return (
     <>
-      <MarkLane title="Writes" marks={committed} range={range} color="text-ink" labelOf={latencyOf} labelWidth={35} />
+      <MarkLane
+        title="Writes"
+        empty={errors.length > 0 ? "none acknowledged to this page" : "none from this page"}
+        marks={committed}
+        range={range}
+        color="text-ink"
+        labelOf={latencyOf}
+        labelWidth={35}
+      />
       {errors.length > 0 && (
         <MarkLane title="Errors" marks={errors} range={range} color="text-down" labelOf={errorOf} labelWidth={50} />
       )}

@@ -24,12 +24,10 @@ function periodsOf<Item>(
 }
 
 export function rolePeriods(seen: readonly Seen[]): (NodeRole & Period)[] {
-  const lacksTerm = ({ state, term }: NodeRole) => state === "Leader" && term === 0;
   return periodsOf(
     seen,
     ({ nodes }) => nodes,
-    (before, now) =>
-      before.id === now.id && before.state === now.state && (before.term === now.term || lacksTerm(before)),
+    (before, now) => before.id === now.id && before.state === now.state && before.term === now.term,
   );
 }
 

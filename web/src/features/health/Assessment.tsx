@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import type { Health } from "@/api/health";
+import { faultHidesMargin, type Health } from "@/api/health";
 import { classNames } from "@/components/classNames";
 import { HEALTH_STYLES } from "@/components/healthStyles";
 import { formatTime } from "@/components/time";
@@ -72,12 +72,15 @@ function votersColor({ voters, voters_available, state }: Health): string | unde
   return voters_available < voters && state !== "healthy" ? HEALTH_STYLES[state].text : undefined;
 }
 
-function margin({ failures_tolerated: count }: Health): string {
+function margin(health: Health): string {
+  if (faultHidesMargin(health)) return "unknown";
+  const count = health.failures_tolerated;
   return count === 1 ? "1 voter" : `${Math.max(0, count)} voters`;
 }
 
-function marginNote({ failures_tolerated }: Health): string {
-  return failures_tolerated < 0 ? "writes fail here" : "without an outage";
+function marginNote(health: Health): string {
+  if (faultHidesMargin(health)) return "a fault is injected";
+  return health.failures_tolerated < 0 ? "writes fail here" : "without an outage";
 }
 
 function marginColor({ failures_tolerated, state }: Health): string | undefined {

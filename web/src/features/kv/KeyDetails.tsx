@@ -38,7 +38,7 @@ export function KeyDetails({
   return (
     <>
       <p className="font-mono font-medium break-all whitespace-pre-wrap">
-        <PrintableText text={key} lines />
+        <PrintableText text={key} />
       </p>
       {value !== "" && (
         <pre

@@ -39,5 +39,6 @@ it("replaces only invisible characters", () => {
     { text: "b", hidden: false },
   ]);
   expect(partsOf("👩‍👩‍👧 é")).toEqual([{ text: "👩‍👩‍👧 é", hidden: false }]);
+  expect(partsOf("a\r\n\tb\\n\0\n", true).map(({ text }) => text)).toEqual(["a\r\n\tb\\n", "\\0", "\n"]);
   expect(partsOf("")).toEqual([]);
 });

@@ -11,9 +11,11 @@ export interface Part {
   hidden: boolean;
 }
 
-export function partsOf(text: string): Part[] {
+// With `keepLayout`, line breaks and tabs do not count as invisible.
+export function partsOf(text: string, keepLayout = false): Part[] {
+  const except = keepLayout ? "(?!\\r?\\n|\\t)" : "";
   return text
-    .split(new RegExp(`(${HIDDEN.source}+)`, "u"))
+    .split(new RegExp(`((?:${except}${HIDDEN.source})+)`, "u"))
     .map((part, i) =>
       i % 2 === 1 ? { text: [...part].map(nameOf).join(""), hidden: true } : { text: part, hidden: false },
     )

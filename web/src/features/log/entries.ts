@@ -21,8 +21,16 @@ export function withClockEntries({ entries, last_index, commit_index }: NodeLog)
   return all;
 }
 
-export function describeEntry({ type, data }: LogEntry): string {
-  return type === "config" ? describeConfiguration(data) : data || "no-op of a new leader";
+// `log` has the known entries of the same node, oldest first.
+export function describeEntry(entry: LogEntry, log: readonly LogEntry[]): string {
+  if (entry.type !== "config") return entry.data || "no-op of a new leader";
+  const { members, cluster_id } = parseConfiguration(entry);
+  if (!members) return cluster_id ? `cluster id: ${cluster_id}` : "configuration";
+  // Most of these entries only record how much of the log each member has.
+  const earlier = log.filter(({ type, index }) => type === "config" && index < entry.index);
+  const before = earlier.flatMap((each) => parseConfiguration(each).members ?? []).at(-1);
+  if (before === members) return "bookkeeping of the leader";
+  return before || log[0]?.index === 1 ? `members: ${members}` : "configuration";
 }
 
 // Sums up internal entries, for example "4 internal: lease, clock".
@@ -30,13 +38,12 @@ export function describeInternal(entries: readonly LogEntry[]): string {
   return `${entries.length} internal: ${[...new Set(entries.map(({ kind }) => KIND_NAMES[kind]))].join(", ")}`;
 }
 
-function describeConfiguration(data: string): string {
+function parseConfiguration({ data }: LogEntry): { members?: string | undefined; cluster_id?: string | undefined } {
   try {
     const { members, cluster_id } = JSON.parse(data) as { members?: Partial<Configuration>; cluster_id?: string };
-    if (members) return `members: ${formatConfiguration(configurationOf(members))}`;
-    if (cluster_id) return `cluster id: ${cluster_id}`;
+    return { members: members && formatConfiguration(configurationOf(members)), cluster_id };
   } catch {
     // The server truncates long entries, so the data may not be valid JSON.
+    return {};
   }
-  return "configuration";
 }

@@ -70,6 +70,14 @@ it("shows the members in a configuration entry, and never raw JSON", () => {
   expect([other?.data, cut?.data]).toEqual(["cluster id: c1", "configuration"]);
 });
 
+it("names the members only in an entry that is known to change them", () => {
+  const log = [["a"], ["a"], ["a", "b"]].map((voters, i) =>
+    entry(7 + i, { type: "config", data: JSON.stringify({ members: { voters } }) }),
+  );
+  const texts = rowsOf({ nodes: [nodeLog("node1", log, 9)] }).map(({ data }) => data);
+  expect(texts).toEqual(["members: a, b", "bookkeeping of the leader", "configuration"]);
+});
+
 it("has no rows without entries", () => {
   expect(rowsOf(null)).toEqual([]);
   expect(rowsOf({ nodes: [nodeLog("node1", [], 0)] })).toEqual([]);

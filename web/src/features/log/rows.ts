@@ -29,6 +29,7 @@ export const ROWS = 10;
 // The entries of all nodes at one index. `entry` is the one with the highest term.
 interface Position {
   entry: LogEntry;
+  text: string;
   conflict: boolean;
   cells: Cell[];
 }
@@ -68,8 +69,10 @@ function positionOf(index: number, nodes: readonly NodeLog[], logs: readonly Map
   const entries = logs.map((byIndex) => byIndex.get(index));
   const present = entries.filter((entry) => entry !== undefined);
   const committed = present.find((entry) => entry.committed);
+  const newest = present.reduce((best, entry) => (entry.term >= best.term ? entry : best));
   return {
-    entry: present.reduce((best, entry) => (entry.term >= best.term ? entry : best)),
+    entry: newest,
+    text: describeEntry(newest, nodes[entries.indexOf(newest)]!.entries),
     conflict: new Set(present.map(({ term }) => term)).size > 1,
     cells: nodes.map((node, i) => {
       const entry = entries[i];
@@ -93,10 +96,13 @@ function canShareRow(newer: Position, older: Position): boolean {
 }
 
 function rowOf(group: readonly Position[]): Row {
-  const { entry, conflict, cells } = group[0]!;
+  const { entry, text, conflict, cells } = group[0]!;
   const entries = group.map((position) => position.entry).reverse();
-  const data = entries.length > 1 ? describeInternal(entries) : describeEntry(entry);
-  const listed = entries.filter(({ kind }) => kind !== "clock").map((each) => `${each.index}: ${describeEntry(each)}`);
+  const data = entries.length > 1 ? describeInternal(entries) : text;
+  const listed = group
+    .filter((each) => each.entry.kind !== "clock")
+    .map((each) => `${each.entry.index}: ${each.text}`)
+    .reverse();
   const details = entries.length > 1 ? [data, ...listed].join("\n") : data;
   const { index } = entry;
   return { index, firstIndex: index - entries.length + 1, internal: isInternal(entry), data, details, conflict, cells };

@@ -63,10 +63,10 @@ export function MembersTab() {
 // membership change begins or ends.
 function MembershipSummary({ members: { joint, members } }: { members: Members }) {
   const count = (role: MemberRole) => members.filter((member) => member.role === role).length;
-  const learners = count("learner");
+  const counted = (role: MemberRole) => `${count(role)} ${role}${count(role) === 1 ? "" : "s"}`;
   const words = joint
     ? "◎ Membership change in progress: needs both majorities"
-    : `${count("voter")} of them vote${learners > 0 ? `, ${learners} learn` : ""}`;
+    : `The cluster has ${counted("voter")}${count("learner") > 0 ? ` and ${counted("learner")}` : ""}.`;
   return (
     <p role="status" title={words} className={classNames("truncate text-xs", joint ? "text-accent" : "text-muted")}>
       {words}
