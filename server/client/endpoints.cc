@@ -166,9 +166,12 @@ absl::StatusOr<Response> Endpoints::Send(const Request& request, Clock::time_poi
   bool unknown = is_retry;  // whether a server may have executed the request in an earlier attempt
   std::set<size_t> distrusted;
   std::string why = "every endpoint is in back-off until after the deadline";
+  std::string answered;  // a server's latest answer, which says more than the silence of another server
+  std::string doubt;     // why the latest attempt that may have been executed has failed
   while (const auto index = Next(deadline)) {
-    Attempt attempt = TryEndpoint(*index, request, AttemptTimeout(deadline));
+    Attempt attempt = TryEndpoint(*index, request, AttemptTimeout(deadline, request.at_most_once));
     why = std::move(attempt.why);
+    if (attempt.answer.status != 0) answered = why;
     switch (attempt.verdict) {
       case Verdict::kFinal:
         ReportSuccess(*index);
@@ -182,6 +185,7 @@ absl::StatusOr<Response> Endpoints::Send(const Request& request, Clock::time_poi
       case Verdict::kUnknown:
         if (read) break;
         unknown = true;
+        doubt = why;
         if (request.idempotency_key.empty()) return Unknown(why);
         break;
       case Verdict::kUnsupported:
@@ -195,6 +199,8 @@ absl::StatusOr<Response> Endpoints::Send(const Request& request, Clock::time_poi
     }
     ReportFailure(*index, attempt.backoff);
   }
+  if (!answered.empty()) why = answered;
+  if (!doubt.empty() && doubt != why) absl::StrAppend(&why, "; another attempt: ", doubt);
   return unknown ? Unknown(why) : NotDone(why);
 }
 
@@ -269,9 +275,11 @@ Clock::duration Endpoints::ConnectTimeout() const {
   return size() > 1 || first_contact_deadline_ != Clock::time_point::max() ? kShortConnectTimeout : kConnectTimeout;
 }
 
-Clock::duration Endpoints::AttemptTimeout(Clock::time_point deadline) const {
-  // Use only half of the remaining time, so that another endpoint can still be tried if this one hangs.
-  const Clock::duration timeout = (deadline - Clock::now()) / (size() > 1 ? 2 : 1);
+Clock::duration Endpoints::AttemptTimeout(Clock::time_point deadline, bool at_most_once) const {
+  // Leave time for another endpoint if this one hangs. Of the default deadline, 60 % outlast the five seconds after
+  // which a server says why it cannot serve a request.
+  const Clock::duration remaining = deadline - Clock::now();
+  const Clock::duration timeout = size() > 1 && !at_most_once ? remaining / 5 * 3 : remaining;
   return std::clamp<Clock::duration>(timeout, kMinAttemptTimeout, kMaxAttemptTimeout);
 }
 

@@ -109,8 +109,8 @@ class Endpoints {
   // Creates a dedicated HTTP client for the endpoint at `index`, outside the connection pool.
   std::unique_ptr<httplib::Client> Connect(size_t index) const;
   Clock::duration ConnectTimeout() const;
-  // How long to wait for one endpoint's response, if the call has to end at `deadline`.
-  Clock::duration AttemptTimeout(Clock::time_point deadline) const;
+  // How long to wait for one endpoint's response, if the call has to end at `deadline`. See Request::at_most_once.
+  Clock::duration AttemptTimeout(Clock::time_point deadline, bool at_most_once = false) const;
   // Returns a text like "no answer from localhost:8001: connection refused".
   std::string Explain(size_t index, httplib::Error error) const;
   // Returns a text like "no answer from localhost:8001: …" for a response that does not come from Raftly.

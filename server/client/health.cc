@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <ctime>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -72,15 +73,21 @@ absl::StatusOr<HealthOutput> FormatHealth(const std::string& json) {
                       .assessed_by = health.Get<std::string>("assessed_by")};
   if (state != "healthy") output.code = state == "degraded" ? ExitCode::kDegraded : ExitCode::kCritical;
   output.text = Wrapped(absl::AsciiStrToUpper(state) + ": ", health.Get<std::string>("summary"), 0);
-  output.text +=
-      Wrapped("", absl::StrCat(health.Get<int>("voters_available"), " of ", health.Get<int>("voters"),
-                               " voters available, ", leader.empty() ? "no leader" : "leader " + leader, ", term ",
-                               health.Get<uint64_t>("term"), ", as seen by ", output.assessed_by, "."));
+  const auto nodes = health.Get<std::vector<JsonObject>>("nodes");
+  // Without a leader no voter is available, so the number that this node reaches says more.
+  const bool leaderless = leader.empty() && !output.accepts_writes;
+  const auto reached = [](const JsonObject& node) {
+    return node.Get<std::string>("role") == "voter" && node.Get<bool>("reachable");
+  };
+  const auto count = leaderless ? std::ranges::count_if(nodes, reached) : health.Get<int>("voters_available");
+  output.text += Wrapped("", absl::StrCat(count, " of ", health.Get<int>("voters"),
+                                          leaderless ? " voters reachable, " : " voters available, ",
+                                          leader.empty() ? "no leader" : "leader " + leader, ", term ",
+                                          health.Get<uint64_t>("term"), ", as seen by ", output.assessed_by, "."));
   for (const JsonObject& problem : health.Get<std::vector<JsonObject>>("problems")) {
     output.text += ProblemText(problem);
     output.has_command |= problem.Has("command");
   }
-  const auto nodes = health.Get<std::vector<JsonObject>>("nodes");
   if (!nodes.empty()) absl::StrAppend(&output.text, "\n", NodeTable(nodes, leader));
   absl::StripTrailingAsciiWhitespace(&output.text);
   if (!document.ok()) return document.status();
@@ -89,7 +96,7 @@ absl::StatusOr<HealthOutput> FormatHealth(const std::string& json) {
 
 absl::StatusOr<HealthOutput> FetchHealth(client::Endpoints& endpoints, client::Clock::duration deadline) {
   const auto short_timeout = std::min<client::Clock::duration>(deadline, kNextAddressAfter);
-  const auto worth = [](const HealthOutput& one) { return std::pair(one.accepts_writes, one.has_command); };
+  const auto worth = [](const HealthOutput& one) { return std::tuple(one.accepts_writes, one.code, one.has_command); };
   absl::StatusOr<HealthOutput> best;
   std::map<std::string, std::string> node_of_cluster;
   for (size_t index = 0; index < endpoints.size(); ++index) {

@@ -22,9 +22,9 @@ struct HealthOutput {
 // Formats a response to GET /api/cluster/health. Returns InvalidArgument if a field is missing or invalid.
 absl::StatusOr<HealthOutput> FormatHealth(const std::string& json);
 
-// Asks every node, and returns the most useful assessment. A node that is cut off cannot see that the cluster accepts
-// writes, and only a node that has moved may know the command for that. Returns FailedPrecondition if the nodes belong
-// to different clusters.
+// Asks every node, and returns the worst assessment among those that see the cluster accept writes, if there are any: a
+// node that is cut off cannot see that. Among equals it prefers one with a command, which only a node that has moved
+// may know. Returns FailedPrecondition if the nodes belong to different clusters.
 absl::StatusOr<HealthOutput> FetchHealth(client::Endpoints& endpoints, client::Clock::duration deadline);
 
 }  // namespace raftly

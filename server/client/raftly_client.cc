@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "base/json_writer.h"
 #include "base/net/tls_files.h"
+#include "base/utf8.h"
 #include "server/client/endpoints.h"
 #include "server/client/responses.h"
 #include "server/http/url.h"
@@ -40,6 +41,8 @@ Request Write(const char* method, const std::string& key, std::string body, cons
 absl::StatusOr<Response> Perform(Endpoints& endpoints, Request request, const WriteOptions& options,
                                  std::chrono::milliseconds deadline) {
   if (request.target == "/keys/") return absl::InvalidArgumentError("the key is empty");
+  if (!IsUtf8(request.body))
+    return absl::InvalidArgumentError("keys and values are UTF-8 text: encode binary data, for example with Base64");
   request.idempotency_key = options.idempotency_key.empty() ? NewIdempotencyKey() : options.idempotency_key;
   auto answer = endpoints.SendWrite(request, Clock::now() + deadline);
   if (!answer.ok()) return AttachIdempotencyKey(answer.status(), request.idempotency_key);

@@ -75,6 +75,7 @@ class Stream {
 
   // Whether the server has begun to serve the watch. Headers alone do not show that.
   bool served() const { return served_; }
+  bool refused() const { return answer_.status != 0 && answer_.status != 200; }
   httplib::Error error() const { return error_; }
   Clock::duration retry_after() const { return retry_after_; }
   int foreign_status() const { return foreign_status_; }  // of a response that does not come from Raftly; or 0
@@ -132,6 +133,7 @@ absl::Status Client::Watch(const WatchOptions& options, const std::function<bool
   if (options.stale) target += "&consistency=stale";
   std::string last_id = options.last_id;
   std::string why = "every endpoint is in back-off until after the deadline";
+  std::string refusal;                  // says more than the silence of another server
   std::map<size_t, absl::Status> gone;  // the endpoints that no longer store the changes that we need
   std::set<size_t> distrusted;
   Clock::time_point give_up = Clock::now() + deadline_;
@@ -150,7 +152,9 @@ absl::Status Client::Watch(const WatchOptions& options, const std::function<bool
     if (stream.served()) {
       give_up = Clock::now() + deadline_;
       gone.clear();
+      refusal.clear();
     }
+    if (stream.refused()) refusal = why;
     if (stream.received_changes()) endpoints_->ReportSuccess(*index);
     endpoints_->ReportFailure(*index, stream.retry_after());
     if (absl::IsOutOfRange(end)) gone[*index] = std::move(end);
@@ -160,7 +164,8 @@ absl::Status Client::Watch(const WatchOptions& options, const std::function<bool
   if (stop.stop_requested()) return absl::CancelledError("the watch was stopped");
   // This takes precedence even if some endpoints did not respond, because they may never respond again.
   if (!gone.empty()) return gone.begin()->second;
-  return absl::UnavailableError(absl::StrCat("no server has provided a stream within the deadline: ", why));
+  return absl::UnavailableError(
+      absl::StrCat("no server has provided a stream within the deadline: ", refusal.empty() ? why : refusal));
 }
 
 }  // namespace raftly::client

@@ -1,13 +1,15 @@
 // Tests that the client moves on to other nodes if one node is busy or has an untrusted certificate.
-#include <gtest/gtest.h>
+#include <gmock/gmock.h>
 #include <httplib.h>
 
 #include <chrono>
 #include <cstdio>
 #include <thread>
 
+#include "absl/strings/str_cat.h"
 #include "raftly/client.h"
 #include "server/client/commands.h"
+#include "server/client/health.h"
 #include "tests/server/client/scripted_server.h"
 #include "tests/support/certificates.h"
 #include "tests/support/process.h"
@@ -80,6 +82,43 @@ TEST(Failover, BackupTriesNextNodeOnlyAfterTemporaryError) {
     std::fclose(output);
     EXPECT_EQ(second.requests().size(), status == 403 ? 0U : 1U) << status;
   }
+}
+
+TEST(Failover, AnswerOfAServerIsPreferredToALaterRefusedConnection) {
+  const ScriptedServer survivor({RawResponse(503, R"({"error":"no leader"})", "Retry-After: 60\r\n")});
+  const auto open = [&] {
+    return *Client::Open({.endpoints = {survivor.address(), UnusedAddress()}, .deadline = std::chrono::seconds(3)});
+  };
+  EXPECT_THAT(open()->Get("k").status().ToString(), ::testing::HasSubstr("no leader"));
+  EXPECT_THAT(open()->Watch({}, [](const Change&) { return true; }).ToString(), ::testing::HasSubstr("no leader"));
+}
+
+TEST(Failover, OnlyARequestThatMayBeRepeatedLeavesTimeForAnotherNode) {
+  const Endpoints two({{}, {}}, {}, "", std::nullopt);
+  const Clock::time_point deadline = Clock::now() + std::chrono::seconds(5);
+  const Clock::duration shared = two.AttemptTimeout(deadline), whole = two.AttemptTimeout(deadline, true);
+  const Clock::duration remaining = deadline - Clock::now();
+  EXPECT_GE(whole, remaining);
+  EXPECT_GE(shared, remaining / 5 * 3);
+  EXPECT_LE(shared, std::chrono::seconds(3));
+}
+
+std::string AssessmentBy(const char* node, const char* state, int tolerated) {
+  return absl::StrCat(R"({"state":")", state, R"(","assessed_by":")", node, R"(","failures_tolerated":)", tolerated,
+                      R"(,"summary":"","leader_id":"","term":1,"voters":3,"voters_available":0,"problems":[],"nodes":[
+      {"id":"a","role":"voter","state":"healthy","version":"","reachable":true,"acknowledging":false}]})");
+}
+
+TEST(Failover, HealthIsTheWorstViewThatAcceptsWrites) {
+  const ScriptedServer a({RawResponse(200, AssessmentBy("a", "healthy", 1))});
+  const ScriptedServer b({RawResponse(200, AssessmentBy("b", "degraded", 0))});
+  const ScriptedServer c({RawResponse(200, AssessmentBy("c", "critical", -1))});
+  Endpoints all({*ParseEndpoint(a.address()), *ParseEndpoint(b.address()), *ParseEndpoint(c.address())}, {}, "", {});
+  EXPECT_EQ(FetchHealth(all, std::chrono::seconds(60))->assessed_by, "b");
+}
+
+TEST(Failover, HealthWithoutALeaderCountsReachableVoters) {
+  EXPECT_THAT(FormatHealth(AssessmentBy("a", "critical", -1))->text, ::testing::HasSubstr("1 of 3 voters reachable"));
 }
 
 }  // namespace

@@ -486,28 +486,35 @@ class Client:
         return self._json(self._send("GET", "/status"))
 
     def watch(
-        self, prefix: str = "", start: Optional[int] = None, last_id: str = "", stale: bool = False
+        self, prefix: str = "", start: Optional[int] = None, last_id: str = "", stale: bool = False,
+        stop: Optional[threading.Event] = None
     ) -> Generator[Change, None, None]:
         """Yields each change exactly once and in log order, even if nodes fail, until the iterator is closed. Starts
         after the change `last_id` or at log index `start`; by default, yields the changes after its first iteration.
         Raises Unavailable if
         no node that is up to date has served the watch for the length of the deadline. With `stale`, it stays with a
         node that is cut off, where changes may be late without a limit. Raises Gone if the changes are no longer
-        stored. To recover from Gone, call list() and watch from the first page's index + 1."""
+        stored. To recover from Gone, call list() and watch from the first page's index + 1.
+
+        Another thread can end the iteration by setting `stop`. On a quiet prefix, that takes up to about 6 seconds."""
         with _raises_only_error():
             target = f"/api/watch?prefix={quote(prefix, safe='')}" + (f"&from={start}" if start is not None else "")
-            yield from self._watch(target + ("&consistency=stale" if stale else ""), last_id)
+            yield from self._watch(target + ("&consistency=stale" if stale else ""), last_id, stop or threading.Event())
 
-    def _watch(self, target: str, last_id: str) -> Iterator[Change]:
+    def _watch(self, target: str, last_id: str, stop: threading.Event) -> Iterator[Change]:
         why, status = "every endpoint is in back-off until after the deadline", 0
         gone: Dict[_Endpoint, Error] = {}  # the endpoints that no longer store the changes that we need
         distrusted: Set[_Endpoint] = set()
         give_up = time.monotonic() + self._deadline
         while len(self._endpoints) not in (len(gone), len(distrusted)) and (endpoint := self._next(give_up)):
-            served, status, retry_after = False, 0, 0.0
+            if stop.is_set():
+                return
+            served, retry_after = False, 0.0
             try:
                 with contextlib.closing(self._stream(endpoint, target, last_id, give_up)) as events:
                     for name, event_id, data in events:
+                        if stop.is_set():
+                            return
                         # An event with a name says why this server cannot continue. Another server may be able to.
                         if name:
                             raise _ConnectionLost(f"{endpoint.name} ended the stream: {data}")
@@ -517,6 +524,8 @@ class Client:
                             change = json.loads(data)
                             yield Change(event_id, change["op"], change["key"], change.get("value"), change["version"])
                             self._report_success(endpoint)
+                            if stop.is_set():
+                                return
             except _StreamRefused as refused:
                 why, status, retry_after = str(refused), refused.answer.status, refused.answer.retry_after()
                 if status == 410:
@@ -524,13 +533,16 @@ class Client:
                 elif status < 500 and status != 429:
                     raise _error_for(refused.answer) from None
             except (_NotSent, _ConnectionLost) as error:
-                why = str(error)
+                if served or not status:  # a refusal says more than the silence of another server
+                    why, status = str(error), 0
                 if isinstance(error, _NotTrusted):
                     distrusted.add(endpoint)
             if served:
                 give_up = time.monotonic() + self._deadline
                 gone.clear()
             self._report_failure(endpoint, retry_after)
+        if stop.is_set():
+            return
         # Gone takes precedence even if some endpoints did not respond, because they may never respond again.
         if gone:
             raise gone.popitem()[1]
@@ -715,32 +727,31 @@ class Client:
         deadline = begin + (time_limit or self._deadline)
         distrusted = set()
         why = "every endpoint is in back-off until after the deadline"
-        status = 0
+        status = 0  # of the latest answer, which says more than the silence of another server
+        doubt = ""  # why the latest attempt that may have been executed has failed
         while True:
             endpoint = self._next(deadline)
             if endpoint is None:
                 break
             timeout = self._attempt_timeout(deadline)
             retry_after = 0.0
-            maybe_executed = False
             try:
                 answer = self._try(endpoint, method, target, body, headers or {}, key, timeout)
             except _NotTrusted as error:
-                why, status = str(error), 0
+                why = why if status else str(error)
                 distrusted.add(endpoint)
                 if len(distrusted) == len(self._endpoints):
                     break
-            except _NotSent as error:
-                why, status = str(error), 0
-            except _ConnectionLost as error:
-                why, status, maybe_executed = str(error), 0, True
+            except (_NotSent, _ConnectionLost) as error:
+                why = why if status else str(error)
+                doubt = str(error) if isinstance(error, _ConnectionLost) else doubt
             else:
                 why, status, retry_after = answer.describe(), answer.status, answer.retry_after()
                 if answer.status == 501 and not unknown:
                     if time.monotonic() > begin + _UNSUPPORTED_RETRY_TIMEOUT:
                         return answer
                 elif answer.status in (500, 502, 504):
-                    maybe_executed = True
+                    doubt = why
                 elif answer.status not in (429, 501, 503):
                     self._report_success(endpoint)
                     if unknown and answer.status in _REJECTS_ONLY_THIS_ATTEMPT:
@@ -749,12 +760,12 @@ class Client:
                     if answer.is_unknown_path():
                         raise Error(why, 400)
                     return answer
-            if maybe_executed and key:
+            if doubt and key:
                 unknown = True
             self._report_failure(endpoint, retry_after)
         if not unknown:
             raise Unavailable(why, status)
-        outcome_unknown = OutcomeUnknown(why, status)
+        outcome_unknown = OutcomeUnknown(why if doubt in why else f"{why}; another attempt: {doubt}", status)
         outcome_unknown.idempotency_key = key
         raise outcome_unknown
 
@@ -765,7 +776,7 @@ class Client:
             headers["Idempotency-Key"] = key
         if body is not None:
             headers["Content-Type"] = "application/json"
-        text = None if body is None else json.dumps(body, ensure_ascii=False).encode()
+        text = None if body is None else _encode(body)
         connection = endpoint.take_idle() or endpoint.connect(self._connect_timeout(timeout))
         try:
             connection.sock.settimeout(timeout)
@@ -787,8 +798,9 @@ class Client:
         return {"Authorization": "Bearer " + self._token} if self._token else {}
 
     def _attempt_timeout(self, deadline: float) -> float:
-        # Leave time to try another endpoint if this one hangs.
-        return _clamp((deadline - time.monotonic()) / min(len(self._endpoints), 2))
+        # Leave time to try another endpoint if this one hangs. Of the default deadline, 60 % outlast the five seconds
+        # after which a server says why it cannot serve a request.
+        return _clamp((deadline - time.monotonic()) * (0.6 if len(self._endpoints) > 1 else 1))
 
     def _connect_timeout(self, timeout: float) -> float:
         return min(timeout, _CONNECT_TIMEOUT_WITH_ALTERNATIVES if len(self._endpoints) > 1 else _CONNECT_TIMEOUT)
@@ -857,6 +869,18 @@ def _target(key: str) -> str:
     if not key:
         raise Error("the key is empty")
     return "/keys/" + quote(key, safe="")
+
+
+def _encode(body: Mapping[str, object]) -> bytes:
+    not_text = Error("keys and values are UTF-8 text: encode binary data, for example with Base64")
+
+    def refuse(value: object) -> None:
+        raise not_text if isinstance(value, (bytes, bytearray, memoryview)) else TypeError(f"cannot send {type(value)}")
+
+    try:
+        return json.dumps(body, ensure_ascii=False, default=refuse).encode()
+    except UnicodeEncodeError:
+        raise not_text from None
 
 
 def _clamp(timeout: float) -> float:

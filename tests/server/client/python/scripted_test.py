@@ -45,6 +45,26 @@ class Arguments(unittest.TestCase):
         self.assertEqual(json.loads(server.requests[-1].body), {"value": "v", "lease": None})
 
 
+class Reasons(unittest.TestCase):
+    def test_answer_of_a_server_is_preferred_to_a_later_refused_connection(self):
+        for call in (lambda client: client.get("k"), lambda client: next(client.watch())):
+            with ScriptedServer(raw_response(503, '{"error":"no leader"}', "Retry-After: 60\r\n")) as survivor:
+                client = raftly.Client([survivor.address, unused_address()], deadline=3)
+                self.assertRaisesRegex(raftly.Unavailable, "no leader", call, client)
+
+    def test_binary_value_is_refused_with_advice(self):
+        with ScriptedServer(SUM) as server, raftly.Client([server.address], deadline=LONG) as client:
+            for value in (b"\xff", "\udcff"):
+                self.assertRaisesRegex(raftly.Error, "UTF-8 text.*Base64", client.put, "k", value)
+
+    def test_stop_ends_a_watch_that_is_quiet_or_refused_without_an_error(self):
+        for answer in (Unfinished(raw_event_stream("id: 5\n\n")), raw_response(503)):
+            stop = threading.Event()
+            with ScriptedServer(lambda: stop.set() or answer) as server:
+                self.assertEqual(list(raftly.Client([server.address], deadline=LONG).watch(stop=stop)), [])
+                self.assertEqual(len(server.requests), 1)
+
+
 class Retry(unittest.TestCase):
     def test_write_is_retried_on_next_node_with_same_key(self):
         with ScriptedServer(raw_response(503)) as first, ScriptedServer(SUM) as second:
