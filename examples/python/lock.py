@@ -35,7 +35,8 @@ def read_queue(client, prefix):
     pages = [client.list(prefix, limit=1000, values=False)]
     while pages[-1].next is not None:
         pages.append(client.list(prefix, pages[-1].next, limit=1000, values=False))
-    return pages[0].index, {found.version: found.key for page in pages for found in page.keys}
+    queued = (found for page in pages for found in page.keys if "/" not in found.key.removeprefix(prefix))
+    return pages[0].index, {found.version: found.key for found in queued}
 
 
 def fenced_put(client, lock_key, token, key, value):

@@ -22,6 +22,8 @@ namespace {
 
 using Verb = ClientCommand::Verb;
 
+constexpr std::chrono::seconds kDefaultLockTtl{10};
+
 struct VerbSpec {
   Verb verb;
   size_t min_operands;
@@ -30,10 +32,11 @@ struct VerbSpec {
 
 const std::map<std::string, VerbSpec>& Verbs() {
   static const std::map<std::string, VerbSpec> verbs = {
-      {"put", {Verb::kPut, 2, 2}},       {"get", {Verb::kGet, 1, 1}},         {"delete", {Verb::kDelete, 1, 1}},
-      {"add", {Verb::kAdd, 1, 2}},       {"append", {Verb::kAppend, 2, 2}},   {"list", {Verb::kList, 0, 1}},
-      {"watch", {Verb::kWatch, 0, 1}},   {"txn", {Verb::kTransaction, 0, 1}}, {"status", {Verb::kStatus, 0, 0}},
-      {"backup", {Verb::kBackup, 1, 1}}, {"leader", {Verb::kLeader, 0, 1}},   {"health", {Verb::kHealth, 0, 0}},
+      {"put", {Verb::kPut, 2, 2}},       {"get", {Verb::kGet, 1, 1}},          {"delete", {Verb::kDelete, 1, 1}},
+      {"add", {Verb::kAdd, 1, 2}},       {"append", {Verb::kAppend, 2, 2}},    {"list", {Verb::kList, 0, 1}},
+      {"watch", {Verb::kWatch, 0, 1}},   {"txn", {Verb::kTransaction, 0, 1}},  {"status", {Verb::kStatus, 0, 0}},
+      {"backup", {Verb::kBackup, 1, 1}}, {"leader", {Verb::kLeader, 0, 1}},    {"health", {Verb::kHealth, 0, 0}},
+      {"import", {Verb::kImport, 0, 1}}, {"lock", {Verb::kLock, 2, SIZE_MAX}},
   };
   return verbs;
 }
@@ -145,6 +148,7 @@ FlagTable::Rows CommandFlags(ClientCommand& c, std::optional<Verb> verb) {
   add("idempotency-key", Storing(StoreText, c.idempotency_key),
       {kPut, kDelete, kAdd, kAppend, kTransaction, kLeaseGrant, kLeaseRevoke});
   add("lease", Storing(StorePositive, c.lease), {kPut});
+  add("ttl", Storing(StoreTtl, c), {kLock});
   add("once", Storing(StoreBoolean, c.once, boolean), {kLeaseKeepAlive});
   add("stale", Storing(StoreBoolean, c.stale, boolean), {kGet, kList, kWatch});
   add("limit", Storing(StoreLimit, c), {kList});
@@ -294,7 +298,13 @@ absl::Status SetPrefixToDelete(const std::string& prefix, ClientCommand& command
 absl::Status SetOperands(const std::vector<std::string>& operands, ClientCommand& command) {
   const std::string first = operands.empty() ? "" : operands[0];
   switch (command.verb) {
+    case Verb::kLock:
+      command.key = first;
+      command.program.assign(operands.begin() + 1, operands.end());
+      if (command.ttl.count() == 0) command.ttl = kDefaultLockTtl;
+      return first.empty() ? absl::InvalidArgumentError("the lock's name is empty") : absl::OkStatus();
     case Verb::kBackup:
+    case Verb::kImport:
     case Verb::kTransaction:
       command.file = operands.empty() ? "-" : first;
       return command.file.empty() ? absl::InvalidArgumentError("the file's name is empty") : absl::OkStatus();
@@ -391,6 +401,9 @@ absl::StatusOr<ClientCommand> ParseClientCommand(const std::vector<std::string>&
   // Check the server addresses again now that all flags are parsed, because the -ca flag requires https://.
   if (absl::Status status = CheckEndpoints(command); !status.ok()) return status;
   if (absl::Status status = CheckTokenStaysSecret(command); !status.ok()) return status;
+  // After an unset shell variable, the program must not become the lock's name.
+  if (command.verb == Verb::kLock && (operands->size() < 2 || arguments[arguments.size() - operands->size()] != "--"))
+    return absl::InvalidArgumentError("expected lock NAME [-ttl SECONDS] -- COMMAND...");
   auto [_, min_operands, max_operands] = verb->second;
   if (command.from_stdin) min_operands = max_operands = 1;
   if (operands->size() < min_operands || operands->size() > max_operands) {
@@ -436,8 +449,17 @@ Keys:
                           ids)
   txn [FILE]              run a transaction: JSON as in POST /api/txn, from FILE
                           or from standard input
+  import [FILE]           write the keys that list -all -json has printed, from
+                          FILE or from standard input; overwrites keys, deletes
+                          nothing, is not atomic, and makes keys with leases
+                          permanent
 
 Leases:
+  lock NAME [-ttl SECONDS] -- COMMAND...
+                          wait for the lock, run COMMAND, release the lock, and
+                          exit with the status of COMMAND; if the lease (default
+                          10 s) may be lost, end COMMAND and exit with 1; sets
+                          RAFTLY_LOCK_KEY and RAFTLY_LOCK_TOKEN for fencing
   lease grant SECONDS     create a lease with this time to live, and print its
                           id
   lease keep-alive ID [-once]

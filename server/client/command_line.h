@@ -21,6 +21,8 @@ struct ClientCommand {
     kList,
     kWatch,
     kTransaction,
+    kImport,
+    kLock,
     kLeaseGrant,
     kLeaseShow,
     kLeaseKeepAlive,
@@ -39,10 +41,10 @@ struct ClientCommand {
 
   std::vector<std::string> endpoints = {};
   Verb verb = Verb::kStatus;
-  std::string key = {};    // the key, or the key prefix for list and watch
+  std::string key = {};    // the key, the key prefix for list and watch, or the name of a lock
   std::string value = {};  // for put: the new value; for append: the text to append
   int64_t delta = 0;       // for add: the number to add
-  std::string file = {};   // path of the file for backup, verify and txn ("-": standard input)
+  std::string file = {};   // path of the file for backup, verify, txn and import ("-": standard input)
 
   std::string ca_certificates = {};  // path of a PEM file with certificate authorities to trust
   std::string token_file = {};
@@ -69,8 +71,9 @@ struct ClientCommand {
   std::string last_id = {};
 
   std::optional<uint64_t> lease = {};
-  std::chrono::milliseconds ttl{0};  // lifetime of the lease that the `lease grant` command creates
-  bool once = false;                 // for `lease keep-alive`: renew the lease once, then exit
+  std::chrono::milliseconds ttl{0};       // lifetime of the lease that `lease grant` or `lock` creates
+  bool once = false;                      // for `lease keep-alive`: renew the lease once, then exit
+  std::vector<std::string> program = {};  // for `lock`: the program to run, and its arguments
 
   // For `member` commands: the id of the node to act on. For the `leader` command: the id of the new leader, or empty
   // to let the current leader choose.

@@ -22,6 +22,8 @@
 #include "server/client/backup.h"
 #include "server/client/endpoints.h"
 #include "server/client/health.h"
+#include "server/client/import.h"
+#include "server/client/lock.h"
 #include "server/client/members.h"
 #include "server/client/responses.h"
 #include "server/http/client/http_client.h"
@@ -38,6 +40,18 @@ absl::StatusOr<std::string> TokenOf(const ClientCommand& command) {
   auto token = ReadTlsFile({"token-file", command.token_file});
   if (token.ok()) absl::StripAsciiWhitespace(&*token);
   return token;
+}
+
+// Reads a file, or standard input for "-".
+absl::StatusOr<std::string> ReadInput(const std::string& path) {
+  std::ifstream file;
+  if (path != "-") file.open(path, std::ios::binary);
+  std::istream& in = path == "-" ? std::cin : file;
+  std::string text;
+  for (char chunk[1 << 16]; in.read(chunk, sizeof chunk).gcount() > 0;)
+    text.append(chunk, static_cast<size_t>(in.gcount()));
+  if (!in.eof() || std::ferror(stdin) != 0) return absl::InvalidArgumentError(path + ": cannot be read");
+  return text;
 }
 
 // Returns a text like {"key":"k","value":"v","version":7}, without "value" if `value` is nullopt.
@@ -188,6 +202,10 @@ class Runner {
             });
       case Verb::kTransaction:
         return Transact(client, write);
+      case Verb::kImport:
+        return Import(client);
+      case Verb::kLock:
+        return Lock(client);
       case Verb::kLeaseGrant:
         return PrintLease(client.GrantLease(command_.ttl, write));
       case Verb::kLeaseShow:
@@ -316,13 +334,25 @@ class Runner {
     }
   }
 
+  absl::Status Lock(client::Client& client) {
+    const auto status = RunWithLock(client, command_, [this](const absl::Status& error) { PrintError(error); });
+    if (status.ok()) code_ = static_cast<ExitCode>(*status);
+    return status.status();
+  }
+
+  absl::Status Import(client::Client& client) {
+    const auto lines = ReadInput(command_.file);
+    if (!lines.ok()) return lines.status();
+    const auto count = ImportKeys(client, *lines);
+    if (!count.ok()) return count.status();
+    PrintLine(command_.json ? Dump({{"imported", *count}}) : absl::StrCat("OK: imported ", *count, " keys"));
+    return absl::OkStatus();
+  }
+
   absl::Status Transact(client::Client& client, const client::WriteOptions& write) {
-    std::ifstream file;
-    if (command_.file != "-") file.open(command_.file, std::ios::binary);
-    std::istream& in = command_.file == "-" ? std::cin : file;
-    const std::string body{std::istreambuf_iterator<char>(in), std::istreambuf_iterator<char>()};
-    if (!in) return absl::InvalidArgumentError(command_.file + ": cannot be read");
-    const auto answer = client.TransactJson(body, write);
+    const auto body = ReadInput(command_.file);
+    if (!body.ok()) return body.status();
+    const auto answer = client.TransactJson(*body, write);
     if (!answer.ok()) return answer.status();
     const auto result = client::ReadTransactionResult(*answer);
     if (!result.ok()) return result.status();
@@ -430,7 +460,7 @@ class Runner {
       absl::StrAppend(&message, " (the outcome is unknown; to find out, run the command again with -idempotency-key ",
                       key, ")");
     }
-    if (code == ExitCode::kUnknown && !may_retry) {
+    if (code == ExitCode::kUnknown && !may_retry && command_.verb != Verb::kImport) {
       const char* check = IsMembershipCommand(command_.verb) ? "member list" : "get";
       absl::StrAppend(&message, " (the outcome is unknown; check it with \"", check, "\")");
     }

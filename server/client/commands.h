@@ -7,7 +7,8 @@
 
 namespace raftly {
 
-// The exit status of the process, as documented in docs/clients.md and in the help text.
+// The exit status of the process, as documented in docs/clients.md and in the help text. The command `lock` also
+// returns any status of its program.
 enum class ExitCode {
   kDone = 0,
   kError = 1,     // the request was not executed, or the command line is invalid

@@ -8,6 +8,7 @@ raftly_test(cluster_test SOURCES api_test.cc conditions_test.cc flags_test.cc le
             LIBS test_cluster nlohmann_json::nlohmann_json)
 raftly_python_test(addresses_test.py)
 raftly_python_test(advice_test.py)
+raftly_python_test(client_commands_test.py)
 raftly_python_test(life_test.py)
 raftly_python_test(foreign_response_test.py)
 raftly_test(cluster_start_test SOURCES make_cluster_test.cc programs_test.cc terminal_test.cc LIBS test_cluster)

@@ -85,7 +85,7 @@ bool BelongsToTools(const std::string& variable) {
       "RAFTLY_CHROMIUM", "RAFTLY_DEFAULT_TIMINGS", "RAFTLY_DIST", "RAFTLY_PORTABLE",   "RAFTLY_REGENERATE",
       "RAFTLY_SEEDS",    "RAFTLY_SERVER",          "RAFTLY_SIM",  "RAFTLY_TEST_PORTS", "RAFTLY_VERSION",
       "RAFTLY_WERROR",   "RAFTLY_WITHOUT"};
-  return kVariables.contains(variable) || variable.starts_with("RAFTLY_FUZZ_");
+  return kVariables.contains(variable) || variable.starts_with("RAFTLY_FUZZ_") || variable.starts_with("RAFTLY_LOCK_");
 }
 
 // Handles a variable that sets none of the flags `settings`. If its name resembles one of them, the operator probably
