@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "base/clock.h"
 #include "library/backup.h"
 #include "library/directory.h"
@@ -375,6 +376,12 @@ Node::Status RunningNode::status() const {
   result.role = raft.role;
   result.leader = raft.leader;
   result.ready = raft.ready;
+  if (!raft.held_back_by.empty()) {
+    result.held_back =
+        absl::FailedPreconditionError(absl::StrCat("a cluster exists on ", absl::StrJoin(raft.held_back_by, ", "),
+                                                   ", so this empty node founds none: to join it, call AddMember on "
+                                                   "its leader; if it is gone for good, restart this node"));
+  }
   if (raft.role == Role::kLeader) DescribeReplication(raft, result.members);
   return result;
 }

@@ -128,7 +128,7 @@ class SeedRunner {
       const std::string difference = DifferenceOf(seed, result, again);
       if (!difference.empty()) outcome.failure = {seed, ExitCode::kNotDeterministic, difference, result.simulated};
     }
-    if (outcome.failure) outcome.failure->in_later_run = result.restored || result.streamed;
+    if (outcome.failure) outcome.failure->in_later_run = result.restored || result.has_extra_run;
     return outcome;
   }
 

@@ -9,6 +9,7 @@
 #include "chaos/checkers/linearizability_checker.h"
 #include "chaos/checkers/safety_checker.h"
 #include "chaos/env/sim_scheduler.h"
+#include "chaos/sim/founding_run.h"
 #include "chaos/sim/liveness_checker.h"
 #include "chaos/sim/nemesis.h"
 #include "chaos/sim/restores.h"
@@ -31,6 +32,8 @@ constexpr int kRounds = 1000;
 constexpr int kRoundsOfKeepingUp = 20;
 // One in so many seeds of an application on disk gets a second run for snapshot streams.
 constexpr uint64_t kStreamRunEvery = 3;
+// One in so many seeds gets a second run in which empty nodes start without `join`.
+constexpr uint64_t kFoundingRunEvery = 4;
 
 // With nullopt, the run has passed.
 void SetViolation(SimulationResult& result, std::optional<Violation> violation) {
@@ -351,11 +354,20 @@ void AddStreamRun(const sim::ApplicationFactory& factory, const SimulationOption
                   SimulationResult& result) {
   const StreamPlan plan = StreamPlanOf(options.seed);
   const StreamResult second = RunStreamPlan(factory, settings, plan, options.trace);
-  result.streamed = true;
+  result.has_extra_run = true;
   SetViolation(result, second.violation);
   if (second.violation) absl::StrAppend(&result.violation, " (in a second run, with ", ToString(plan), ")");
   result.state_hash = Mix64(result.state_hash ^ second.hash);
   result.trace.insert(result.trace.end(), second.trace.begin(), second.trace.end());
+}
+
+void AddFoundingRun(sim::AnyApplication& application, const SimulationOptions& options, SimulationResult& result) {
+  const FoundingResult second = RunFounding(application, options.seed);
+  result.has_extra_run = true;
+  SetViolation(result, second.violation);
+  if (!second.violation) return;
+  result.violation += " (in a second run, with empty nodes that do not join)";
+  if (options.trace) result.trace.insert(result.trace.end(), second.trace.begin(), second.trace.end());
 }
 
 // Checks the application's initial state, and fits `settings` to the size of its snapshots. Returns a violation if the
@@ -443,12 +455,16 @@ SimulationResult RunSimulation(const sim::ApplicationFactory& factory, const Sim
   SimulationResult result;
   SetViolation(result, PrepareFor(application.get(), chosen));
   if (!result.first_violation) result = RunAndRestore(*application, options, chosen);
-  if (!result.first_violation && !result.undecided && options.quiet_phase && !chosen.operations &&
-      options.seed % kStreamRunEvery == 0 && application->NewStateMachine()->stored())
+  const auto goes_on = [&] {
+    return !result.first_violation && !result.undecided && options.quiet_phase && !chosen.operations;
+  };
+  if (goes_on() && options.seed % kStreamRunEvery == 0 && application->NewStateMachine()->stored())
     AddStreamRun(factory, options, chosen, result);
   // If a protection is off, the likely cause is in Raft, so advice about the application would mislead.
   if (options.protections == Protections{} && result.first_violation)
     result.advice = AdviceFor(*result.first_violation);
+  if (goes_on() && options.seed % kFoundingRunEvery == 0 && options.protections == Protections{})
+    AddFoundingRun(*application, options, result);
   return result;
 }
 

@@ -40,6 +40,7 @@ std::string PlainReason(RoleReason why) {
       {RoleReason::kApplyLags, "its state machine has fallen behind"},
       {RoleReason::kCorruptData, "its data is corrupt"},
       {RoleReason::kRemoved, "it is no longer a voter"},
+      {RoleReason::kClusterFound, "it has learned that a cluster exists"},
       {RoleReason::kLeaderFound, "it has found another leader"},
       {RoleReason::kLeadershipTransfer, "it was asked to"},
   };

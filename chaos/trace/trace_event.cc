@@ -13,6 +13,7 @@ constexpr std::pair<RoleReason, std::string_view> kRoleReasonNames[] = {
     {RoleReason::kElectionWon, "election_won"},
     {RoleReason::kHigherTerm, "higher_term"},
     {RoleReason::kLeaderFound, "leader_found"},
+    {RoleReason::kClusterFound, "cluster_found"},
     {RoleReason::kLostQuorum, "lost_quorum"},
     {RoleReason::kReplicationStalled, "replication_stalled"},
     {RoleReason::kNoSpace, "no_space"},

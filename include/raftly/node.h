@@ -83,6 +83,9 @@ class Node {
     bool removed = false;
     std::map<NodeId, Member> members;
     absl::Status error;  // why the node has stopped; OK while it runs
+    // An error while this node is empty and founds no cluster, because other nodes have one. The message names them,
+    // and says what to do. The node keeps running.
+    absl::Status held_back = {};
   };
 
   // Reads the directory, brings `machine` to the stored state, and starts to take part in the cluster. Does not wait

@@ -9,6 +9,7 @@
 #include <utility>
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 #include "raft/machine/user_code.h"
 #include "raft/state/errors.h"
 
@@ -213,10 +214,16 @@ void NodeLogger::On(const DirectoryLost& event) {
     return log_.Warn("peer runs on another data directory: if the right one is lost, replace the peer as a member",
                      {{"peer", event.node}, HowToReplace(event.node)});
   }
-  log_.Error(
-      "this node has lost its data directory, and does not vote until a leader replaces it as a member; for a fresh "
-      "start, stop all nodes first",
-      {HowToReplace(event.node), {"see", "docs/operations/recovery.md#a-lost-data-directory"}});
+  log_.Error("this node has lost its data directory, and does not vote until a leader replaces it as a member",
+             {HowToReplace(event.node), {"see", "docs/operations/recovery.md#a-lost-data-directory"}});
+}
+
+void NodeLogger::On(const HeldBack& event) {
+  if (!rejections_.Allow("held back", now_)) return;
+  log_.Warn(
+      "a cluster exists already, so this empty node founds none: to join it, add or replace this node as a member "
+      "there; if it is gone for good, restart this node",
+      {{"cluster_on", absl::StrJoin(event.by, ",")}, {"see", "docs/operations/members.md#a-node-that-is-held-back"}});
 }
 
 void NodeLogger::On(const ApplyStalled& event) {

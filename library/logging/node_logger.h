@@ -47,6 +47,7 @@ class NodeLogger : public NodeObserver {
   void On(const IdentityRebuilt& event);
   void On(const OldCopyFound& event);
   void On(const DirectoryLost& event);
+  void On(const HeldBack& event);
   void On(const ApplyStalled& event);
   void On(const ApplyLags& event);
   void On(const ApplyResumed& event);

@@ -12,6 +12,7 @@ namespace raftly {
 // A voter that is being removed may still campaign until its removal is committed (thesis §4.2.2), because it may be
 // the only server whose log is recent enough to win.
 bool RaftCore::MayCampaign() const {
+  if (!may_found_ && !log().last().index) return false;
   return may_vote() && !removed_ && term() < kMaxTerm && configurations_.IsVoterInAny(config_.self);
 }
 
@@ -188,7 +189,8 @@ bool RaftCore::HasLiveLeader() const {
 }
 
 std::optional<VoteRejection> RaftCore::CheckVote(const VoteRequest& request) const {
-  if (!may_vote()) return VoteRejection::kNoVotingRight;
+  if (!may_vote() || (!may_found_ && !log().last().index && !request.last_log.index))
+    return VoteRejection::kNoVotingRight;
   if (request.term < term()) return VoteRejection::kOldTerm;
   // §5.4.1: a leader must have every committed entry. So vote only for a candidate whose log is at least as up-to-date
   // as ours.

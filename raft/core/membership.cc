@@ -123,11 +123,16 @@ void RaftCore::On(const VotingRightChanged& input) {
   if (!input.in_memory_only && state_.hard_state().may_vote != input.granted) state_.SetVotingRight(input.granted);
   if (may_vote() == could_vote) return;
   if (input.granted) {
-    out_.events.push_back(VotingRightGranted{commit_});
+    if (!input.in_memory_only) out_.events.push_back(VotingRightGranted{commit_});
   } else {
     BecomeFollower(term(), RoleReason::kRemoved);
   }
   RestartElectionTimer();
+}
+
+void RaftCore::On(const FoundingRightChanged& input) {
+  may_found_ = input.granted;
+  if (!may_found_ && !log().last().index) BecomeFollower(term(), RoleReason::kClusterFound);
 }
 
 void RaftCore::On(const IncarnationChanged& input) {

@@ -29,6 +29,8 @@ std::string_view ToString(RoleReason reason) {
       return "election won";
     case RoleReason::kHigherTerm:
       return "higher term seen";
+    case RoleReason::kClusterFound:
+      return "a cluster exists already";
     case RoleReason::kLeaderFound:
       return "leader found";
     case RoleReason::kLostQuorum:

@@ -144,6 +144,11 @@ MessageHeader NodeIdentity::HeaderFor(const NodeId& to) const {
   return {.cluster_id = cluster_id(), .to = to, .incarnation = incarnation(), .start = start()};
 }
 
+bool NodeIdentity::ObjectsTo(const Request& request) const {
+  const MessageHeader& header = HeaderOf(request);
+  return IsVoteOrInquiry(request) && header.to == self_ && header.cluster_id.empty() && !cluster_id().empty();
+}
+
 bool NodeIdentity::IsKnownDirectory(const NodeId& node, const std::string& incarnation,
                                     const std::map<NodeId, Member>& in_log) const {
   // The committed members may be far behind the log after a restart, and may stay so until this very node has voted.
@@ -162,9 +167,6 @@ absl::Status NodeIdentity::CheckHeader(const NodeId& from, const MessageHeader& 
     return PeerRejectedError(
         absl::StrCat(self_, " calls itself at the address of ", header.to, ": this address is wrong"));
   }
-  if (!cluster_id().empty() && header.cluster_id.empty() && !IsKnownDirectory(from, header.incarnation, in_log)) {
-    return PeerRejectedError(absl::StrCat(self_, " rejects ", from, ", which sent no cluster id"));
-  }
   if (!header.cluster_id.empty() && !cluster_id().empty() && header.cluster_id != cluster_id()) {
     return PeerRejectedError(absl::StrCat(self_, " rejects ", from, " of cluster ", header.cluster_id,
                                           ": an address belongs to another cluster"));
@@ -172,6 +174,9 @@ absl::Status NodeIdentity::CheckHeader(const NodeId& from, const MessageHeader& 
   if (!header.to.empty() && header.to != self_) {
     return PeerRejectedError(absl::StrCat(self_, " rejects ", from, ", which addressed ", header.to,
                                           ": its address for ", header.to, " leads to ", self_));
+  }
+  if (!cluster_id().empty() && header.cluster_id.empty() && !IsKnownDirectory(from, header.incarnation, in_log)) {
+    return PeerRejectedError(absl::StrCat(self_, " rejects ", from, ", which sent no cluster id"));
   }
   if (IsLaterIncarnation(incarnation(), header.to_incarnation)) {
     return PeerRejectedError(

@@ -70,6 +70,8 @@ struct NodeStatus {
   bool second_cluster = false;
   // True while this node has no entries, and peers address it as an older data directory.
   bool lost_directory = false;
+  // The nodes whose cluster keeps this empty node from founding one (founding_rule.h).
+  std::vector<NodeId> held_back_by = {};
   // True while this follower's calls to the leader's address are rejected, for example because another node is there.
   bool rejected_by_leader = false;
   // True if the node's state machine is corrupt, or if entries that must be applied are unreadable. Loading a snapshot

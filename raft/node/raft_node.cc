@@ -11,6 +11,7 @@
 #include "absl/strings/str_cat.h"
 #include "raft/membership/cure.h"
 #include "raft/membership/founder_guard.h"
+#include "raft/membership/founding_rule.h"
 #include "raft/membership/member_table.h"
 #include "raft/membership/membership_driver.h"
 #include "raft/membership/membership_steps.h"
@@ -74,6 +75,12 @@ absl::Status ErrorOf(const Rejected& rejected) {
 void SetProcessingTime(Reply& reply, Duration time) {
   if (auto* append = std::get_if<AppendReply>(&reply)) append->processing_time = time;
   if (auto* chunk = std::get_if<InstallSnapshotReply>(&reply)) chunk->processing_time = time;
+}
+
+absl::StatusOr<Reply> WithRefusalAsError(absl::StatusOr<Reply> reply) {
+  const auto* vote = reply.ok() ? std::get_if<VoteReply>(&*reply) : nullptr;
+  if (vote != nullptr && !vote->refusal.empty()) return PeerRejectedError(vote->refusal);
+  return reply;
 }
 
 NodeConfig WithDefaults(NodeConfig config, uint64_t seed) {
@@ -200,7 +207,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   void Complete(const RequestOutcome& outcome);
   void Apply(Entries committed, Time now);
   void WatchStateMachine(Time now);
-  void ArmTimer();
+  void ArmTimer(Time now);
   void OnTimer(Time armed_for);
 
   // Clients.
@@ -231,9 +238,17 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   void StopIfClone(const NodeId& peer, const Reply& reply);
   void AskForPeerInfo(const NodeId& peer, absl::AnyInvocable<void(std::optional<PeerInfo>)> done);
   void ProbePeerIdentity(const NodeId& peer);
+  void OnProbeDone(const NodeId& peer, Time asked_at, absl::StatusOr<Reply> reply);
   void ProbeLeader();
   void OnRejectedByPeer(const NodeId& peer, const absl::Status& why);
   PeerInfo OwnPeerInfo() const { return {identity_.incarnation(), config_.version, identity_.start()}; }
+
+  // Founding a cluster.
+  void BeginFoundingRule();
+  void NoteClusterOfPeer(const NodeId& peer, const absl::StatusOr<Reply>& reply, Time asked_at);
+  void ObeyFoundingRule();
+  // A node that joins founds nothing anyway. It follows the objections only to report a lost directory.
+  bool IsEmptyFounder() const { return founding_ && !config_.core.joins; }
 
   // Members.
   const Members& members() const { return *member_table_.current(); }
@@ -293,7 +308,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   const FounderGuard founder_guard_{config_.members_may_change && !config_.core.joins && !config_.cluster_exists};
   std::pair<NodeId, std::string> probed_leader_;  // the leader that was probed last, and its address
   std::map<NodeId, Time> probe_rejected_at_;
-  std::optional<Time> addressed_as_lost_at_;  // when a peer last addressed this empty node as an older directory
+  std::optional<FoundingRule> founding_;  // exists while this node is empty
   Integrity integrity_{config_.repair_timeout};
   RepairServer repair_server_{config_.core.protections, member_table_};
   const std::shared_ptr<Startup> startup_;
@@ -445,6 +460,7 @@ absl::Status RaftNode::Impl::LoadDirectory(DirectoryContents found) {
   StartSnapshotDriver();
   if (found.snapshot) member_table_.Record(found.snapshot->last_included.index, found.snapshot->configuration);
   UpdateMembers();
+  BeginFoundingRule();
   observer_.OnInputsHandled(*core_);
   Publish();
   published_.SetLog(disk_);
@@ -611,6 +627,7 @@ void RaftNode::Impl::ProcessOutput() {
   const Time now = Now();
   if (halted_) return;
   if (absl::Status status = integrity_.CheckStateCanBeReplaced(*core_, now); !status.ok()) return Fail(status);
+  ObeyFoundingRule();
   if (!core_->may_vote()) UpdateVotingRight();
   if (!forward_queue_.empty()) ForwardCommands(now);
   for (MembershipChangeRequest& change : membership_.TakeWaiting()) Handle(change);
@@ -657,7 +674,7 @@ void RaftNode::Impl::ProcessOutput() {
   AdvanceMembershipChange();
   DropCommittedAddressChanges();
   snapshot_driver_->Step(output.peers_need_stream, /*idle=*/limiter_.proposals() == 0);
-  ArmTimer();
+  ArmTimer(now);
   if (core_->HasCommittedEntries()) applier_->NotifyWhenBatchApplied([self = shared_from_this()] { self->Drain(); });
 }
 
@@ -691,8 +708,12 @@ void RaftNode::Impl::PrepareMessage(Message&& message, Use use) {
     append->apply_stalled = apply_watchdog_.stalled() || apply_watchdog_.lags();
     if (caller.wants_peer_info) append->peer_info = OwnPeerInfo();
   }
-  if (auto* vote = answer.reply ? std::get_if<VoteReply>(&*answer.reply) : nullptr;
-      vote != nullptr && !vote->granted && caller.is_member) {
+  auto* const vote = answer.reply ? std::get_if<VoteReply>(&*answer.reply) : nullptr;
+  if (vote != nullptr) {
+    vote->has_cluster = !identity_.cluster_id().empty();
+    vote->is_empty = !vote->has_cluster && !core_->log().last().index;
+  }
+  if (vote != nullptr && !vote->granted && caller.is_member) {
     // Tell the candidate who the voters are, so that it accepts their requests. Leave out learners: they never ask for
     // votes, and the entry that added a learner may still be truncated.
     const Configuration& configuration = members().configuration;
@@ -754,8 +775,9 @@ void RaftNode::Impl::WatchStateMachine(Time now) {
 }
 
 // Sets a timer for the next deadline, unless a timer for an earlier time is already set.
-void RaftNode::Impl::ArmTimer() {
-  const Time next = std::min({core_->next_deadline(), pending_.next_deadline(), membership_.next_deadline()});
+void RaftNode::Impl::ArmTimer(Time now) {
+  const Time next = std::min({core_->next_deadline(), pending_.next_deadline(), membership_.next_deadline(),
+                              founding_ && !core_->may_found() ? founding_->NextDeadline(now) : kNever});
   if (next >= armed_for_) return;
   armed_for_ = next;
   environment_.loop.PostAt(next, [self = shared_from_this(), next] { self->OnTimer(next); });
@@ -994,9 +1016,13 @@ void RaftNode::Impl::Handle(PeerRequest& item) {
   const NodeId& from = SenderOf(item.request);
   const MessageHeader& header = HeaderOf(item.request);
   const PeerVerifier::Verdict verdict = verifier_.Check(item.request, *core_, now);
+  if (founding_) founding_->OnRequest(item.request, IsNewDirectory(verdict.error), now);
+  ObeyFoundingRule();
   switch (verdict.kind) {
     case Kind::kMisdirected:
       OnMisdirected(from, header, verdict.error);
+      if (identity_.ObjectsTo(item.request))
+        return item.reply(Reply(VoteReply{.has_cluster = true, .refusal = verdict.why}));
       return item.reply(verdict.error);
     case Kind::kStillJoining:
       return item.reply(absl::UnavailableError(verdict.why));
@@ -1010,6 +1036,10 @@ void RaftNode::Impl::Handle(PeerRequest& item) {
     case Kind::kMayBeClone:
       return CheckForClone(std::move(item));
     case Kind::kMember:
+      // This leader's cluster is just being founded, so it is not the one that has barred this node.
+      if (IsEmptyFounder() && founding_->barred() && header.cluster_id.empty() && !IsVoteOrInquiry(item.request))
+        return item.reply(
+            PeerRejectedError(config_.core.self + " knows of an older cluster, and helps to found no other"));
       if (auto* forward = std::get_if<ForwardRequest>(&item.request))
         return ProposeForwarded(std::move(*forward), std::move(item.reply));
       if (const auto* entries = std::get_if<FetchEntriesRequest>(&item.request))
@@ -1031,16 +1061,12 @@ void RaftNode::Impl::OnMisdirected(const NodeId& from, const MessageHeader& head
   const std::string why((second_cluster_ ? SecondClusterError() : error).message());
   observer_.OnEvent(RequestMisdirected{from, why});
   published_.ShowError(now, why);
-  if (second_cluster_ || last || !IsNewDirectory(error)) return;
-
-  addressed_as_lost_at_ = now;
-  if (config_.core.joins) return;
-  // A majority of such nodes would otherwise found a second cluster.
-  StepCore(now, VotingRightChanged{.granted = false, .in_memory_only = true});
-  observer_.OnEvent(DirectoryLost{config_.core.self});
+  if (IsEmptyFounder() && IsNewDirectory(error)) observer_.OnEvent(DirectoryLost{config_.core.self});
 }
 
 void RaftNode::Impl::Handle(PeerReply& item) {
+  NoteClusterOfPeer(item.peer, item.reply, /*asked_at=*/Time::min());
+  item.reply = WithRefusalAsError(std::move(item.reply));
   if (item.reply.ok()) {
     LearnFromReply(item.peer, *item.reply);
     return StepCore(Now(), CallDone{item.call, *std::move(item.reply)});
@@ -1123,29 +1149,35 @@ void RaftNode::Impl::AskForPeerInfo(const NodeId& peer, absl::AnyInvocable<void(
 }
 
 // Checks that the address of `peer` really leads to that node, and retries after any failure. Followers do not
-// otherwise call each other, so a wrong address would go unnoticed until the next election.
+// otherwise call each other, so a wrong address would go unnoticed until the next election. An empty node
+// keeps asking, because the answer also tells whether the peer has a cluster.
 void RaftNode::Impl::ProbePeerIdentity(const NodeId& peer) {
   if (halted_) return;
-  // A node that has lost its directory asks for no votes. So only this reply tells it of voters that its settings lack.
-  const bool needs_voters = addressed_as_lost_at_ && !config_.core.joins;
-  const auto on_reply = [weak = weak_from_this(), peer, needs_voters](const absl::StatusOr<Reply>& reply) {
+  const auto on_reply = [weak = weak_from_this(), peer, asked_at = Now(),
+                         is_empty = IsEmptyFounder()](const absl::StatusOr<Reply>& reply) {
     const auto self = weak.lock();
     if (self == nullptr) return;
-    EventLoop& loop = self->environment_.loop;
-    if (reply.ok() && needs_voters) loop.Post([self, reply] { self->verifier_.OnReply(*reply); });
-    if (reply.ok()) return self->StopIfClone(peer, *reply);
-    if (absl::IsNotFound(reply.status())) return;  // the peer is no member any more
-    if (IsPeerRejected(reply.status())) {
-      loop.Post([weak, peer, why = reply.status()] {
-        if (const auto node = weak.lock()) node->OnRejectedByPeer(peer, why);
-      });
-    }
-    loop.PostAt(loop.Now() + self->config_.call_timeout, [weak, peer] {
-      if (const auto node = weak.lock()) node->ProbePeerIdentity(peer);
-    });
+    if (reply.ok()) self->StopIfClone(peer, *reply);
+    if (is_empty || !WithRefusalAsError(reply).ok())
+      self->environment_.loop.Post([self, peer, asked_at, reply] { self->OnProbeDone(peer, asked_at, reply); });
   };
   const Inquiry inquiry{.from = config_.core.self, .header = verifier_.HeaderFor(peer, *core_)};
   environment_.transport.Call(peer, inquiry, config_.call_timeout, on_reply);
+}
+
+void RaftNode::Impl::OnProbeDone(const NodeId& peer, Time asked_at, absl::StatusOr<Reply> reply) {
+  if (halted_ || absl::IsNotFound(reply.status())) return;  // NotFound: the peer is no member any more
+  NoteClusterOfPeer(peer, reply, asked_at);
+  reply = WithRefusalAsError(std::move(reply));
+  if (IsPeerRejected(reply.status())) OnRejectedByPeer(peer, reply.status());
+  if (reply.ok() && !IsEmptyFounder()) return;
+  const Duration pause = IsEmptyFounder() ? founding_->PauseBetweenInquiries(Now()) : config_.call_timeout;
+  environment_.loop.PostAt(Now() + pause, [weak = weak_from_this(), peer] {
+    if (const auto node = weak.lock()) node->ProbePeerIdentity(peer);
+  });
+  if (!IsEmptyFounder()) return;
+  if (std::vector<NodeId> by = founding_->HeldBackBy(Now()); !by.empty()) observer_.OnEvent(HeldBack{std::move(by)});
+  Drain();
 }
 
 // A follower calls its leader only for clients. Without this probe, they would be the first to notice a wrong address.
@@ -1171,6 +1203,34 @@ void RaftNode::Impl::IntroduceMembers(std::set<NodeId> members) {
   environment_.loop.Post([self = shared_from_this(), ids = std::move(members)]() mutable {
     self->verifier_.IntroduceMembers(std::move(ids));
   });
+}
+
+// ---- Founding a cluster ---------------------------------------------------------------------------------------------
+
+void RaftNode::Impl::BeginFoundingRule() {
+  // A lone founder has nobody to ask, and FounderGuard protects it. Without cluster ids, nobody could object.
+  if ((config_.core.peers.empty() && !config_.core.joins) || config_.fresh_ids.cluster_id.empty()) return;
+  founding_.emplace(config_.core.self, config_.core.peers, Now());
+  ObeyFoundingRule();
+}
+
+void RaftNode::Impl::NoteClusterOfPeer(const NodeId& peer, const absl::StatusOr<Reply>& reply, Time asked_at) {
+  const auto* vote = reply.ok() ? std::get_if<VoteReply>(&*reply) : nullptr;
+  if (!founding_ || vote == nullptr) return;
+  // A node that is held back asks for no votes. So only its inquiries tell it of voters that its settings lack.
+  if (vote->has_cluster) verifier_.OnReply(*reply);
+  founding_->OnReply(peer, *vote, asked_at, Now());
+  ObeyFoundingRule();
+}
+
+void RaftNode::Impl::ObeyFoundingRule() {
+  // A vote that is suspended by now stays so until the cluster admits this node (UpdateVotingRight).
+  if (founding_ && core_->log().last().index) founding_.reset();
+  if (!IsEmptyFounder()) return;
+  const Time now = Now();
+  if (founding_->MayFound(now) != core_->may_found()) StepCore(now, FoundingRightChanged{!core_->may_found()});
+  if (founding_->barred() != core_->vote_suspended())
+    StepCore(now, VotingRightChanged{.granted = !founding_->barred(), .in_memory_only = true});
 }
 
 // ---- Members --------------------------------------------------------------------------------------------------------
@@ -1439,8 +1499,8 @@ void RaftNode::Impl::FillStatus(NodeStatus& status) const {
   status.removed = core_->removed();
   status.apply_lags = apply_watchdog_.lags();
   status.second_cluster = second_cluster_;
-  status.lost_directory = !status.last_index && addressed_as_lost_at_ &&
-                          Now() < *addressed_as_lost_at_ + config_.call_timeout + 2 * status.timings.election_timeout;
+  status.lost_directory = founding_ && founding_->lost_directory();
+  status.held_back_by = IsEmptyFounder() ? founding_->HeldBackBy(Now()) : std::vector<NodeId>();
   // A rejected probe is repeated after call_timeout.
   const auto rejected = probe_rejected_at_.find(core_->leader());
   status.rejected_by_leader =

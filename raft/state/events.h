@@ -8,6 +8,7 @@
 #include <functional>
 #include <string>
 #include <variant>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "raftly/advanced/core_event.h"
@@ -51,6 +52,11 @@ struct OldCopyFound {
 // if its directory is empty, and so does the leader. On the event loop, repeatedly.
 struct DirectoryLost {
   NodeId node;
+};
+
+// This empty node founds no cluster, because the nodes `by` have one (founding_rule.h). On the event loop, repeatedly.
+struct HeldBack {
+  std::vector<NodeId> by;
 };
 
 // ---- Writes
@@ -177,8 +183,8 @@ struct FatalError {
 
 using NodeEvent =
     std::variant<RaftEvent, CallFailed, RequestMisdirected, ClusterIdLearned, IdentityRebuilt, OldCopyFound,
-                 DirectoryLost, LogSynced, BatchApplied, ProposalCompleted, ApplyStalled, ApplyLags, ApplyResumed,
-                 SnapshotAttempted, StreamFailed, ApplyPaused, StateLoaded, SnapshotRejected, SnapshotDamaged,
-                 StateOutdated, RepairEvent, Corruption, StatesDiffer, ScrubCompleted, FatalError>;
+                 DirectoryLost, HeldBack, LogSynced, BatchApplied, ProposalCompleted, ApplyStalled, ApplyLags,
+                 ApplyResumed, SnapshotAttempted, StreamFailed, ApplyPaused, StateLoaded, SnapshotRejected,
+                 SnapshotDamaged, StateOutdated, RepairEvent, Corruption, StatesDiffer, ScrubCompleted, FatalError>;
 
 }  // namespace raftly

@@ -2384,6 +2384,10 @@ components:
         resident_memory_bytes: { $ref: '#/components/schemas/Count' }
         usable_memory_bytes: { type: integer, minimum: 0, description: 'of the machine, or of the control group' }
         lost_directory: { type: boolean, description: 'the node is empty, and peers address it as an older data directory' }
+        held_back_by:
+          type: array
+          items: { type: string }
+          description: 'the node is empty, and founds no cluster because these nodes have one'
         second_cluster: { type: boolean, description: 'the node refuses clients, because it seems to have founded a second cluster' }
         grpc: { type: string, description: 'where a peer has last reached this process, or else the address from its flags' }
         peers:

@@ -25,18 +25,31 @@ class Addresses(Machines):
         self.start(1, *peer_flags(right_addresses(*range(1, 102))))
         self.wait_for(lambda: "at most 100 members" in self.log(1))
 
-    def test_empty_nodes_found_no_cluster_until_all_nodes_have_stopped(self):
+    def test_empty_nodes_found_no_cluster_until_all_nodes_are_empty(self):
         self.start_cluster()
         for i in (2, 3):
             self.wipe(i)
             self.start(i, *USUAL)
             self.wait_for(lambda: "has a new data directory" in self.log(i))
         self.assertEqual(request(2, "GET", "/keys/k")[0], 503)
-        self.assertIn("stop all nodes first", self.log(2))
+        self.wait_for(lambda: "cluster_on=node" in self.log(2))
         self.assertNotIn("'command'", str(request(1, "GET", "/api/cluster/health")))
-        self.stop(2, 3)
         self.wipe(1)
-        self.start_cluster()
+        self.assertIn("If that cluster is gone for good, restart node2", str(request(2, "GET", "/api/cluster/health")))
+        self.start(1, *USUAL)
+        self.await_voters(right_addresses(1, 2, 3))
+
+    def test_new_nodes_without_join_wait_until_they_are_added(self):
+        self.start(1, host="10.0.0.1")
+        self.await_voters(right_addresses(1))
+        for i in (2, 3):
+            self.start(i, *USUAL, USUAL[0].replace("10.0.0.1", "machine1"))
+            self.wait_for(lambda: "cluster_on=node1" in self.log(i))
+        self.assertEqual(request(2, "PUT", "/keys/k", {"value": "second cluster"})[0], 503)
+        self.wait_for(lambda: "'held_back'" in str(request(2, "GET", "/api/cluster/health")))
+        for i in (2, 3):
+            self.do(f"raftly-client 10.0.0.1:8001 member add node{i} 10.0.0.{i}:7001 10.0.0.{i}:8001")
+        self.await_voters(right_addresses(1, 2, 3))
 
     def test_health_fails_for_nodes_of_different_clusters(self):
         self.start(1)
@@ -109,9 +122,10 @@ class Addresses(Machines):
         self.assertEqual(change("-peers=node1=10.0.0.2:7001,node2=10.0.0.1:7001").returncode, 0)
 
     def test_health_notices_a_member_that_serves_another_cluster(self):
-        self.start(1)
         for i in (2, 3):
             self.start(i, PEERS[i], HTTP_PEERS)
+        self.wait_for(lambda: request(2, "PUT", "/keys/k", {"value": "v"})[0] == 200)
+        self.start(1)
         evidence = "a node of another cluster responds"
         self.assertTrue(eventually(lambda: evidence in str(request(2, "GET", "/api/cluster/health"))))
 

@@ -19,7 +19,8 @@ TEST(NonMember, PeerThatDoesNotListTheLeaderRejectsItAndBothLogWhy) {
   const int follower = 3 - leader;
   ASSERT_EQ(cluster.Put(leader, "before", "v").status, 200);
 
-  cluster.Start(3, {"-peers", cluster.Name(follower) + "=" + Local(cluster.grpc_port(follower)), "-http-peers",
+  // If node3 reached the follower, it would learn the other voters from it.
+  cluster.Start(3, {"-peers", cluster.Name(follower) + "=" + Local(1), "-http-peers",
                     cluster.Name(3) + "=" + Local(cluster.http_port(3))});
   const std::string name = cluster.Name(leader);
   EXPECT_TRUE(Eventually([&] {

@@ -81,6 +81,8 @@ void AddReplies(Samples& samples) {
   const Duration time = std::chrono::microseconds(250);
   samples.Add(VoteReply{.term = {7}, .granted = true, .peer_info = peer});
   samples.Add(VoteReply{.term = {7}, .excluded_at = {300}, .members = {"n1", "n2"}, .candidate_is_clone = true});
+  samples.Add(VoteReply{.has_cluster = true, .refusal = "why"});
+  samples.Add(VoteReply{.is_empty = true});
   samples.Add(AppendReply{.term = {7}, .conflict_term = {3}, .conflict_index = {300}, .may_vote = false});
   samples.Add(AppendReply{.term = {7}, .success = true, .features = 5, .peer_info = peer, .processing_time = time});
   samples.Add(AppendReply{.writing = true, .memory_limit = 9, .needed_snapshot = {8}, .digest = {{300}, 0xfedcba98}});

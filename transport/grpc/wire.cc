@@ -182,6 +182,9 @@ pb::VoteResponse Encode(const VoteReply& reply) {
   for (const NodeId& member : reply.members) message.add_members(member);
   EncodePeerInfo(reply.peer_info, message);
   message.set_candidate_is_clone(reply.candidate_is_clone);
+  message.set_has_cluster(reply.has_cluster);
+  message.set_is_empty(reply.is_empty);
+  message.set_refusal(reply.refusal);
   return message;
 }
 
@@ -191,7 +194,10 @@ absl::StatusOr<VoteReply> Decode(pb::VoteResponse&& message) {
                    .excluded_at = {message.excluded_at()},
                    .members = {message.members().begin(), message.members().end()},
                    .peer_info = DecodePeerInfo(message),
-                   .candidate_is_clone = message.candidate_is_clone()};
+                   .candidate_is_clone = message.candidate_is_clone(),
+                   .has_cluster = message.has_cluster(),
+                   .is_empty = message.is_empty(),
+                   .refusal = message.refusal()};
 }
 
 pb::AppendEntriesRequest EncodeWithoutEntries(const AppendRequest& request) {

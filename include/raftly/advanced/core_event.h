@@ -26,6 +26,7 @@ enum class RoleReason {
   kElectionWon,
   kHigherTerm,
   kLeaderFound,
+  kClusterFound,  // an empty candidate has learned that a cluster exists already
   kLostQuorum,
   kReplicationStalled,
   kNoSpace,

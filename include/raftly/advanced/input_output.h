@@ -131,8 +131,14 @@ struct TransferRequested {
 // vote until a committed configuration entry admits it again.
 struct VotingRightChanged {
   bool granted = false;
-  // Takes the right away only until the process ends, so that it can still help to found a new cluster afterwards.
+  // Only suspends the right, or ends the suspension. A restart ends it too.
   bool in_memory_only = false;
+};
+
+// Tells RaftCore whether this node may help to found a cluster, as it may at first. Without that right, it supports no
+// candidate whose log is empty, not even itself. The input leaves a follower's election timer alone.
+struct FoundingRightChanged {
+  bool granted = false;
 };
 
 // Tells RaftCore that this node may have forgotten votes or entries. The node keeps its log, but loses the right to
@@ -145,7 +151,7 @@ struct IncarnationChanged {
 using Input = std::variant<TimePassed, RequestReceived, CallDone, WriteDone, Proposed, ReadRequested, TimingsChanged,
                            SpaceChanged, SnapshotTaken, ChunkStored, ChunkSent, ChunkUnavailable, LogReadDone,
                            PeerFailureSuspected, TransferRequested, VotingRightChanged, IncarnationChanged,
-                           StateCorrupted, SnapshotStreamOpened, SnapshotStreamFailed>;
+                           StateCorrupted, SnapshotStreamOpened, SnapshotStreamFailed, FoundingRightChanged>;
 
 // ---- Outputs -------------------------------------------------------------------------------------------------------
 

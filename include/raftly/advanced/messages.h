@@ -89,6 +89,11 @@ struct VoteReply {
   // True if the candidate is a duplicate of a running node and must shut down. The voter has called the candidate's
   // configured address, and a different process answered with the candidate's data directory id.
   bool candidate_is_clone = false;
+  // The remaining fields tell a node without a cluster id whether it may found a cluster. RaftCore ignores them.
+  bool has_cluster = false;  // the voter has a cluster id
+  bool is_empty = false;     // the voter has neither a cluster id nor a log
+  // If not empty, the voter's cluster rejects the sender for this reason, and the reply has no term.
+  std::string refusal = {};
 
   bool operator==(const VoteReply&) const = default;
 };

@@ -241,7 +241,8 @@ class Assessment {
   // Whether so many voters have lost their storage that the others are no majority.
   bool StorageExplainsOutage() const {
     const auto has_storage = [this](const NodeId& id) {
-      return ReportOf(id) != nullptr && ReportOf(id)->files.storage_error.empty() && !ReportOf(id)->lost_directory;
+      return ReportOf(id) != nullptr && ReportOf(id)->files.storage_error.empty() && !ReportOf(id)->lost_directory &&
+             ReportOf(id)->held_back_by.empty();
     };
     return !HasQuorum(seen_.configuration, has_storage);
   }
@@ -444,10 +445,10 @@ Duration SilenceLimit(Duration election_timeout) {
 
 bool ExplainsFailedRequests(const ClusterHealth& health, const NodeId& node) {
   static constexpr std::string_view kCauses[] = {
-      "no_quorum",          "no_leader",          "fault_injected", "removed",      "members_unknown",
-      "not_acknowledging",  "leader_unreachable", "lagging",        "disk_full",    "disk_slow",
-      "memory_nearly_full", "state_corrupt",      "repairing",      "memory_full",  "storage_lost",
-      "file_damaged",       "descriptors_low",    "directory_lost", "address_wrong"};
+      "no_quorum",          "no_leader",          "fault_injected", "removed",       "members_unknown",
+      "not_acknowledging",  "leader_unreachable", "lagging",        "disk_full",     "disk_slow",
+      "memory_nearly_full", "state_corrupt",      "repairing",      "memory_full",   "storage_lost",
+      "file_damaged",       "descriptors_low",    "directory_lost", "address_wrong", "held_back"};
   return std::any_of(health.problems.begin(), health.problems.end(), [&](const HealthProblem& problem) {
     const bool affects_node = problem.node.empty() || problem.node == node || problem.node == health.leader_id;
     return affects_node && std::find(std::begin(kCauses), std::end(kCauses), problem.kind) != std::end(kCauses);

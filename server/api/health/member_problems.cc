@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "base/net/address.h"
 #include "raft/storage/member_addresses.h"
 
@@ -11,6 +12,26 @@ namespace {
 
 constexpr char kAddressDocs[] = "docs/operations/members.md#change-an-address";
 constexpr char kLostDirectoryDocs[] = "docs/operations/recovery.md#a-lost-data-directory";
+
+// Adds who keeps the node from founding a cluster, if anybody does.
+HealthProblem WithObjectors(HealthProblem problem, const NodeReport& report) {
+  if (report.held_back_by.empty()) return problem;
+  absl::StrAppend(&problem.evidence, " It has heard of a cluster on ", absl::StrJoin(report.held_back_by, ", "), ".");
+  absl::StrAppend(&problem.action, " If that cluster is gone for good, restart ", report.id, ".");
+  return problem;
+}
+
+std::optional<HealthProblem> CheckHeldBack(const NodeReport& report) {
+  if (report.held_back_by.empty()) return std::nullopt;
+  return WithObjectors({.kind = "held_back",
+                        .node = report.id,
+                        .title = report.id + " waits for an existing cluster",
+                        .evidence = report.id + " is empty, and does not help to found a cluster.",
+                        .action = "To join the existing one, add the node with `member add`, or start it with `-join`. "
+                                  "If it is a member already, it needs a leader that reaches its gRPC port.",
+                        .docs = "docs/operations/members.md#a-node-that-is-held-back"},
+                       report);
+}
 
 }  // namespace
 
@@ -65,17 +86,16 @@ std::optional<HealthProblem> MemberProblems::ExplainSilence(const NodeId& id) co
         .action = "Start it on the old directory if that still exists. Otherwise replace it as a member."};
     if (leader_id_.empty()) {
       problem.action +=
-          " That needs a majority of the voters with their data: start them, or recover from the loss of the majority. "
-          "For a fresh start, stop all nodes first.";
+          " That needs a majority of the voters with their data: start them, or recover from the loss of the majority.";
       problem.docs = "docs/operations/recovery.md#a-lost-majority";
     } else {
       problem.docs = kLostDirectoryDocs;
       problem.command = CommandToReplace(id, stored);
     }
-    return problem;
+    return WithObjectors(std::move(problem), *reports_.at(id));
   }
   const std::optional<Member> better = BetterAddressesOf(id);
-  if (!better || better->peer_address == stored.peer_address) return std::nullopt;
+  if (!better || better->peer_address == stored.peer_address) return CheckHeldBack(*reports_.at(id));
   return HealthProblem{
       .kind = "address_wrong",
       .node = id,

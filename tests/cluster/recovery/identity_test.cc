@@ -126,7 +126,10 @@ TEST(IdentityOfCluster, PeerAddressOfAnotherClusterDisturbsNeitherCluster) {
   EXPECT_TRUE(ours.process(3).running());
   EXPECT_EQ(ours.Get(3, "k").Field("value"), "ours");
   EXPECT_EQ(ours.Status(3).Field("term"), term);
-  // The misconfigured cluster must still accept writes, because two of its three nodes can reach each other.
+  // To node1, this looks like a member of the cluster that it should join. It founds none until the flag is corrected.
+  EXPECT_TRUE(Eventually([&] { return theirs.ErrorOutput(1).find("cluster_on=node3") != std::string::npos; }));
+  theirs.Kill(1);
+  theirs.Start(1);
   EXPECT_TRUE(Eventually([&] { return theirs.Put(1, "k", "theirs").status == 200; }));
 }
 

@@ -50,5 +50,20 @@ TEST(SecondCluster, EmptyNodeGivesUpItsVoteUntilItRestarts) {
   }
 }
 
+TEST(SecondCluster, FailedFirstCallsDoNotCountAsAnswers) {
+  FaultyFiles files;
+  ScriptedNode a(EmptyNodeWith({"b", "c"}), files);
+  const Time resolved_at = a.loop.Now() + 700ms;
+  a.transport.peers = [&](const Request& request, ReplyFn reply) {
+    EXPECT_TRUE(std::holds_alternative<Inquiry>(request));
+    if (a.loop.Now() < resolved_at) return reply(absl::UnavailableError("its address is being looked up"));
+    reply(Reply(VoteReply{.has_cluster = true}));
+  };
+  ASSERT_TRUE(a.node.Start().ok());
+  a.loop.Advance(10s);
+  EXPECT_EQ(a.node.status().held_back_by, (std::vector<NodeId>{"b", "c"}));
+  EXPECT_TRUE(a.node.status().may_vote) << "nobody has refused it";
+}
+
 }  // namespace
 }  // namespace raftly::testing

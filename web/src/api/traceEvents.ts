@@ -31,6 +31,7 @@ type RoleReason =
   | "election_won"
   | "higher_term"
   | "leader_found"
+  | "cluster_found"
   | "lost_quorum"
   | "replication_stalled"
   | "no_space"

@@ -1,0 +1,285 @@
+#include "chaos/sim/founding_run.h"
+
+#include <algorithm>
+#include <map>
+#include <memory>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_format.h"
+#include "chaos/sim/sim_cluster.h"
+#include "chaos/sim/state_files.h"
+#include "raft/membership/membership_steps.h"
+#include "raft/state/errors.h"
+
+namespace raftly {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr int kOperatorSteps = 8;
+// A round trip on a slow link takes longer than an election among the other nodes, but is still in time.
+constexpr Duration kSlowLinkLatency = 450ms;
+// A node needs a moment to handle a message that has arrived.
+constexpr Duration kReactionTime = 20ms;
+constexpr Duration kFoundingTimeout = 20s;
+
+class FoundingRun {
+ public:
+  FoundingRun(sim::AnyApplication& application, uint64_t seed, std::function<void(VoteReply&)> tamper)
+      : application_(application), tamper_(std::move(tamper)), random_(Mix64(seed ^ 0xf0d1)), scheduler_(Mix64(seed)) {
+    for (const NodeId& id : SimCluster::Ids(random_.Chance(700) ? 3 : 5)) hosts_[id].id = id;
+  }
+  ~FoundingRun() {
+    for (auto& [id, host] : hosts_) Stop(host);
+    scheduler_.Close();
+  }
+
+  FoundingResult Go() {
+    const bool begins_alone = hosts_.begin()->second.starts_alone = random_.Chance(400);
+    for (auto& [id, host] : hosts_) {
+      host.slow = random_.Chance(200);
+      if (host.starts_alone || (!begins_alone && random_.Chance(850))) Start(host);
+    }
+    Wait(2s);
+    for (int step = 0; step < kOperatorSteps && !scheduler_.stopped(); ++step) Operate();
+    StartAfresh();
+    return std::move(result_);
+  }
+
+ private:
+  class Process;
+  struct Host {
+    NodeId id;
+    SimDisk disk{{}, /*seed=*/1};
+    Process* process = nullptr;  // null while the node is down
+    bool starts_alone = false;
+    bool slow = false;
+    Time connected_since;  // kNever while its links are cut
+    Time wiped_at;
+    bool has_log = false;
+    Time member_since = kNever;  // since when its process has had a cluster id
+  };
+
+  // One run of a node. It watches the node's messages, but judges them by what their senders really are.
+  class Process final : public NodeObserver, public Transport {
+   public:
+    Process(FoundingRun& run, Host& host, const NodeConfig& config, uint64_t seed)
+        : run_(run),
+          host_(host),
+          loop_(run.scheduler_, kEnvironment, {}, {}),
+          machine_(NewScratchMachine(run.application_)),
+          transport_(run.network_, host.id, loop_),
+          node_(std::in_place, config, Environment{loop_, loop_, loop_, loop_, host.disk, *this, seed}, *machine_,
+                this) {}
+
+    RaftNode& node() { return *node_; }
+    void End() {
+      loop_.Die();
+      node_->Stop([] {});
+      while (loop_.RunPendingTask()) {
+      }
+      loop_.Discard();
+      node_.reset();
+    }
+
+   private:
+    void OnStep(Time now, const RaftCore& core) override {
+      const bool had_log = std::exchange(host_.has_log, bool{core.log().last().index});
+      if (!had_log && core.role() == Role::kLeader) run_.OnFounded(host_);
+      if (host_.member_since == kNever && !node_->status().cluster_id.empty()) host_.member_since = now;
+    }
+
+    absl::Status Start(Handler handler) override {
+      return transport_.Start([this, handler = std::move(handler)](Request&& request, ReplyFn&& reply) {
+        if (!HeaderOf(request).cluster_id.empty()) Hear(SenderOf(request));
+        const bool founds = IsFounding(request);
+        handler(std::move(request), [this, founds, reply = std::move(reply)](absl::StatusOr<Reply>&& answer) mutable {
+          if (auto* const vote = answer.ok() ? std::get_if<VoteReply>(&*answer) : nullptr) {
+            if (founds && vote->granted) CheckHelp();
+            if (run_.tamper_) run_.tamper_(*vote);
+          }
+          reply(std::move(answer));
+        });
+      });
+    }
+    void Call(const NodeId& to, Request request, Duration timeout, ReplyFn done) override {
+      if (IsFounding(request)) CheckHelp();
+      transport_.Call(to, std::move(request), timeout,
+                      [this, to, sent = loop_.Now(), done = std::move(done)](absl::StatusOr<Reply>&& reply) mutable {
+                        if ((reply.ok() || IsPeerRejected(reply.status())) && run_.hosts_.at(to).member_since <= sent)
+                          Hear(to);
+                        done(std::move(reply));
+                      });
+    }
+    void Stop() override { transport_.Stop(); }
+    void OnPeerFailureSuspected(PeerFailureFn) override {}
+
+    static bool IsFounding(const Request& request) {
+      const auto* vote = std::get_if<VoteRequest>(&request);
+      return vote != nullptr && !vote->last_log.index;
+    }
+    bool HasHeard(const Host& member) const {
+      return heard_.contains(member.id) && heard_.at(member.id) > member.wiped_at;
+    }
+    void Hear(const NodeId& member) {
+      if (!HasHeard(run_.hosts_.at(member))) heard_[member] = loop_.Now();
+    }
+    void CheckHelp() {
+      for (const auto& [id, other] : run_.hosts_) {
+        if (HasHeard(other) && loop_.Now() > heard_.at(id) + kReactionTime)
+          run_.Fail({.kind = Violation::kFoundsAfterObjection, .node = host_.id, .other = id});
+        if (std::max({other.member_since, other.connected_since, host_.connected_since}) < started_at_)
+          run_.Fail({.kind = Violation::kFoundsWithoutAsking, .node = host_.id, .other = id});
+      }
+    }
+
+    FoundingRun& run_;
+    Host& host_;
+    SimExecutor loop_;
+    const Time started_at_ = loop_.Now();
+    std::map<NodeId, Time> heard_;  // when each member of a cluster first spoke to this process
+    const std::unique_ptr<RawStateMachine> machine_;
+    InMemTransport transport_;
+    std::optional<RaftNode> node_;
+  };
+
+  // Does the same to one or more nodes at once, and then waits.
+  void Operate() {
+    const uint64_t action = random_.Below(7);
+    for (auto& [id, host] : hosts_) {
+      if (!random_.Chance(400)) continue;
+      if (action == 0) {
+        Stop(host);
+      } else if (action == 1) {
+        Connect(host, host.connected_since == kNever);
+      } else if (action == 2) {
+        Add(host);
+      } else {
+        if (action < 5) Wipe(host);
+        Start(host);
+      }
+    }
+    Wait(random_.Between(1ms, 3s));
+  }
+
+  void StartAfresh() {
+    for (auto& [id, host] : hosts_) {
+      host.slow = false;
+      Connect(host, true);
+    }
+    for (auto& [id, host] : hosts_) {
+      Wait(random_.Between(1ms, 2s));
+      Wipe(host);
+      Start(host);
+    }
+    // A node that the old cluster had not recorded yet may have fetched its log again.
+    if (CountLogs() > 0) return;
+    for (const Time end = scheduler_.now() + kFoundingTimeout; !scheduler_.stopped(); Wait(100ms)) {
+      const auto votes = [](const auto& one) {
+        const NodeStatus status = one.second.process->node().status();
+        return status.ready && status.may_vote;
+      };
+      if (std::ranges::all_of(hosts_, votes)) return;
+      if (scheduler_.now() >= end) Fail({.kind = Violation::kEmptyNodesFoundNothing, .time = kFoundingTimeout});
+    }
+  }
+
+  void Start(Host& host) {
+    Stop(host);
+    Note(host, host.starts_alone ? "starts without peers" : "starts");
+    const uint64_t number = processes_.size() + 1;
+    NodeConfig config{.core = {.self = host.id},
+                      .members_may_change = true,
+                      .new_admission_key = [number, keys = uint64_t{0}]() mutable { return UniqueId(number, ++keys); },
+                      .data_dir = "data",
+                      .fresh_ids = {UniqueId(Mix64(number), number), UniqueId(Mix64(~number), number)},
+                      .wal = {.reserve_bytes = 16 << 10, .low_water_bytes = 4 << 10, .delete_reserve_bytes = 0}};
+    config.snapshots.reserve_bytes = 0;
+    for (const auto& [id, peer] : hosts_) {
+      if (id != host.id && !host.starts_alone) config.core.peers.push_back(id);
+    }
+    host.process = processes_.emplace_back(std::make_unique<Process>(*this, host, config, random_.Next())).get();
+    if (const absl::Status started = host.process->node().Start(); !started.ok())
+      Fail({.kind = Violation::kOwnDirectoryRejected, .detail = std::string(started.message())});
+  }
+  void Stop(Host& host) {
+    if (host.process == nullptr) return;
+    Note(host, "stops");
+    std::exchange(host.process, nullptr)->End();
+    host.disk.Fail(SimDisk::Crash::kProcess);
+    host.member_since = kNever;
+  }
+  void Wipe(Host& host) {
+    Stop(host);
+    Note(host, "loses its data directory");
+    host.disk.Wipe();
+    host.wiped_at = scheduler_.now();
+    host.has_log = host.starts_alone = false;
+  }
+  void Connect(Host& host, bool connected) {
+    if (connected == (host.connected_since != kNever)) return;
+    Note(host, connected ? "is connected again" : "is cut off");
+    host.connected_since = connected ? scheduler_.now() : kNever;
+  }
+  // Asks all nodes to add or replace `added`. Only a leader does so.
+  void Add(const Host& added) {
+    Note(added, "is to be added");
+    const auto change = [id = added.id](const Members& now) {
+      return now.nodes.contains(id) ? ReplaceMember(now, id, id, {}) : AddMember(now, id, {}, /*stays_learner=*/false);
+    };
+    for (auto& [id, host] : hosts_) {
+      if (host.process != nullptr)
+        host.process->node().ChangeMembers(change, scheduler_.now() + 1s, [](const auto&) {});
+    }
+  }
+
+  void Carry(const InMemEnvelope& envelope, Task deliver) {
+    const Host &from = hosts_.at(envelope.from()), &to = hosts_.at(envelope.to());
+    if (from.connected_since == kNever || to.connected_since == kNever) return;
+    const Duration latency = scheduler_.random().Between(100us, from.slow || to.slow ? kSlowLinkLatency : 5ms);
+    // A connection ends with its process.
+    scheduler_.At(scheduler_.now() + latency, kEnvironment,
+                  [&from, sender = from.process, deliver = std::move(deliver)]() mutable {
+                    if (from.process == sender) deliver();
+                  });
+  }
+
+  void OnFounded(const Host& leader) {
+    Note(leader, "founds a cluster");
+    if (CountLogs() == 1 || scheduler_.stopped()) return;
+    result_.ended_early = true;
+    scheduler_.Stop();
+  }
+  void Fail(Violation violation) {
+    if (!scheduler_.stopped()) result_.violation = std::move(violation);
+    scheduler_.Stop();
+  }
+  int64_t CountLogs() const {
+    return std::ranges::count_if(hosts_, [](const auto& one) { return one.second.has_log; });
+  }
+  void Wait(Duration time) { scheduler_.RunUntil(scheduler_.now() + time); }
+  void Note(const Host& host, const char* what) {
+    if (scheduler_.stopped()) return;
+    result_.trace.push_back(
+        absl::StrFormat("%10.6fs  %s %s", scheduler_.now().time_since_epoch().count() / 1e9, host.id, what));
+  }
+
+  sim::AnyApplication& application_;
+  const std::function<void(VoteReply&)> tamper_;
+  Random random_;  // for the operator
+  FoundingResult result_;
+  SimScheduler scheduler_;
+  InMemNetwork network_{[this](const InMemEnvelope& envelope, Task deliver) { Carry(envelope, std::move(deliver)); }};
+  std::map<NodeId, Host> hosts_;
+  std::vector<std::unique_ptr<Process>> processes_;  // ended ones too, because timers still refer to them
+};
+
+}  // namespace
+
+FoundingResult RunFounding(sim::AnyApplication& application, uint64_t seed,
+                           const std::function<void(VoteReply&)>& tamper) {
+  return FoundingRun(application, seed, tamper).Go();
+}
+
+}  // namespace raftly

@@ -1,0 +1,34 @@
+// An operator starts, stops, wipes and adds nodes at random, always with the ordinary list of peers and never with
+// `join`. Meanwhile links are slow or cut. The run checks the rule of raft/membership/founding_rule.h:
+//
+// - No empty node helps to found a cluster while a member of another one has been able to answer it since its start.
+// - None does so after such a member has spoken to it, until that member has lost its data too.
+// - At the end, the operator wipes one node after the other. Once all are empty, they elect a leader.
+//
+// If empty nodes elect a leader although they have kept the rule, and another node has a log, the run ends without a
+// violation (docs/faults.md). It needs a cluster of its own, because the checkers of SimCluster know only one history.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "chaos/checkers/violation.h"
+#include "raftly/advanced/messages.h"
+#include "raftly/sim/any_application.h"
+
+namespace raftly {
+
+struct FoundingResult {
+  std::optional<Violation> violation;
+  bool ended_early = false;
+  std::vector<std::string> trace;
+};
+
+// `tamper` may change each answer to a vote request or an inquiry. Tests use it to see the checks fail.
+FoundingResult RunFounding(sim::AnyApplication& application, uint64_t seed,
+                           const std::function<void(VoteReply&)>& tamper = nullptr);
+
+}  // namespace raftly
