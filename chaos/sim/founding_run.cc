@@ -41,7 +41,7 @@ class FoundingRun {
       host.slow = random_.Chance(200);
       if (host.starts_alone || (!begins_alone && random_.Chance(850))) Start(host);
     }
-    Wait(2s);
+    Wait(random_.Chance(300) ? 10ms : 2s);
     for (int step = 0; step < kOperatorSteps && !scheduler_.stopped(); ++step) Operate();
     StartAfresh();
     return std::move(result_);
@@ -58,7 +58,7 @@ class FoundingRun {
     Time connected_since;  // kNever while its links are cut
     Time wiped_at;
     bool has_log = false;
-    Time member_since = kNever;  // since when its process has had a cluster id
+    Time member_since = kNever;  // since when its process has had a cluster id, or has been a lone founder
   };
 
   // One run of a node. It watches the node's messages, but judges them by what their senders really are.
@@ -87,7 +87,8 @@ class FoundingRun {
     void OnStep(Time now, const RaftCore& core) override {
       const bool had_log = std::exchange(host_.has_log, bool{core.log().last().index});
       if (!had_log && core.role() == Role::kLeader) run_.OnFounded(host_);
-      if (host_.member_since == kNever && !node_->status().cluster_id.empty()) host_.member_since = now;
+      if (host_.member_since == kNever && (host_.starts_alone || !node_->status().cluster_id.empty()))
+        host_.member_since = now;
     }
 
     absl::Status Start(Handler handler) override {

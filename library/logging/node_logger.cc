@@ -188,18 +188,16 @@ void NodeLogger::WarnOfIgnoredSettings() const {
     }
   }
   const std::map<NodeId, Member> differing = DifferingAddresses(*members_, advice_.given);
-  const bool can_elect =
-      members_->nodes.size() == 1 || HasQuorum(members_->configuration, [&](const NodeId& node) {
-        return !differing.contains(node) || differing.at(node).peer_address == members_->nodes.at(node).peer_address;
-      });
   for (const auto& [node, given] : differing) {
     const Member& stored = members_->nodes.at(node);
     const auto kind = given.peer_address != stored.peer_address ? &Member::peer_address : &Member::client_address;
-    const Cure cure = can_elect ? ReplaceByItself(*members_, node, given)
-                                : Cure{.kind = Cure::Kind::kChangeAddresses, .nodes = differing};
+    // Settings are often outdated, so they count only for this node's own address.
+    const LogField advice = node == advice_.self && differing.size() == 1
+                                ? advice_.describe(ReplaceByItself(*members_, node, given), *members_)
+                                : LogField("see", "docs/operations/members.md#change-an-address");
     log_.Warn(
         "an address in the settings differs from the log and is ignored; change the stored one only if it is wrong",
-        {{"member", node}, {"given", given.*kind}, {"stored", stored.*kind}, advice_.describe(cure, *members_)});
+        {{"member", node}, {"given", given.*kind}, {"stored", stored.*kind}, advice});
   }
 }
 

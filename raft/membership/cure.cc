@@ -74,12 +74,8 @@ std::string AsLibraryCall(const Cure& cure) {
     case Cure::Kind::kReplace:
       return cure.nodes.contains(cure.old) ? AdditionCall(cure)
                                            : absl::StrCat(removal, " and then ", AdditionCall(cure));
-    case Cure::Kind::kRemove:
-      return removal + " on the leader";
     case Cure::Kind::kChangeAddresses:
       return "ChangeAddresses for each stopped node";
-    case Cure::Kind::kStartAlone:
-      return "Node::Start with only this node in the option members";
     case Cure::Kind::kRejoin:
       break;
   }

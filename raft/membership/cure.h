@@ -18,9 +18,7 @@ struct Cure {
   enum class Kind {
     kAdd,              // add the one member of `nodes`
     kReplace,          // replace `old` by the one member of `nodes`
-    kRemove,           // remove `old`
     kChangeAddresses,  // stop all nodes, and give each the addresses in `nodes`
-    kStartAlone,       // start this node without the other members in its settings
     kRejoin,           // replace this node by itself, and start it so that it joins
   };
   Kind kind = Kind::kReplace;

@@ -10,7 +10,7 @@ namespace raftly {
 
 class FounderGuard {
  public:
-  // `may_found` is false if this process was told to join a cluster, or that its cluster exists.
+  // `may_found` is false if this process was told that its cluster exists.
   explicit FounderGuard(bool may_found) : may_found_(may_found) {}
 
   // Whether a request that the node has rejected shows that it has founded a second cluster. The node then refuses

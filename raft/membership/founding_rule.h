@@ -27,6 +27,8 @@ class FoundingRule {
         unanswered_(listed_),
         asks_until_(now + kAnswerTimeout) {}
 
+  // Call this when the first inquiries are sent, so that a slow start does not count as the silence of the peers.
+  void RestartWait(Time now) { asks_until_ = now + kAnswerTimeout; }
   // `for_older_directory` says that the request is addressed to another data directory of this node.
   void OnRequest(const Request& request, bool for_older_directory, Time now);
   // `asked_at` is no later than the time of the request.
@@ -56,7 +58,7 @@ class FoundingRule {
   const NodeId self_;
   const std::set<NodeId> listed_;
   std::set<NodeId> unanswered_;
-  const Time asks_until_;
+  Time asks_until_;
   std::map<NodeId, Objection> objections_;
   Time first_objection_at_;
   bool barred_ = false;

@@ -50,7 +50,7 @@ absl::Status CheckAddressesUnused(const Members& current, const NodeId& node, co
       if (ours.empty() || CanonicalAddress(ours) != CanonicalAddress(theirs)) continue;
       const std::string why = absl::StrCat(ours, " is the address of ", other, "; if ", other, " is gone for good, ");
       if (!replaced.empty())
-        return WithCure(absl::InvalidArgumentError(why + "remove it first"), {Cure::Kind::kRemove, other});
+        return absl::InvalidArgumentError(why + "remove it first (docs/operations/members.md#remove-a-node)");
       return WithCure(absl::InvalidArgumentError(why + "replace it"), {Cure::Kind::kReplace, other, {{node, member}}});
     }
   }

@@ -305,7 +305,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   MemberTable member_table_{config_.first_members};
   PeerVerifier verifier_;
   MembershipDriver membership_;
-  const FounderGuard founder_guard_{config_.members_may_change && !config_.core.joins && !config_.cluster_exists};
+  const FounderGuard founder_guard_{config_.members_may_change && !config_.cluster_exists};
   std::pair<NodeId, std::string> probed_leader_;  // the leader that was probed last, and its address
   std::map<NodeId, Time> probe_rejected_at_;
   std::optional<FoundingRule> founding_;  // exists while this node is empty
@@ -510,6 +510,7 @@ void RaftNode::Impl::StartParticipating() {
     scrubber_->Start();
   }
   StartStorageMonitor();
+  if (founding_) founding_->RestartWait(Now());
   for (const NodeId& peer : core_->configuration().OtherMembers(config_.core.self)) ProbePeerIdentity(peer);
   ProcessOutput();
 }
@@ -710,7 +711,8 @@ void RaftNode::Impl::PrepareMessage(Message&& message, Use use) {
   }
   auto* const vote = answer.reply ? std::get_if<VoteReply>(&*answer.reply) : nullptr;
   if (vote != nullptr) {
-    vote->has_cluster = !identity_.cluster_id().empty();
+    // A lone founder asks nobody, so its cluster is certain before it has an id.
+    vote->has_cluster = !identity_.cluster_id().empty() || core_->configuration().voters == std::set{core_->self()};
     vote->is_empty = !vote->has_cluster && !core_->log().last().index;
   }
   if (vote != nullptr && !vote->granted && caller.is_member) {
@@ -1025,6 +1027,8 @@ void RaftNode::Impl::Handle(PeerRequest& item) {
         return item.reply(Reply(VoteReply{.has_cluster = true, .refusal = verdict.why}));
       return item.reply(verdict.error);
     case Kind::kStillJoining:
+      if (std::holds_alternative<Inquiry>(item.request) && header.cluster_id.empty() && founding_)
+        return item.reply(Reply(VoteReply{.is_empty = true}));
       return item.reply(absl::UnavailableError(verdict.why));
     case Kind::kNonMember:
       break;

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "raft/membership/cure.h"
 #include "raft/repair/offline.h"
 #include "raft/state/errors.h"
 
@@ -29,28 +28,28 @@ std::optional<Members> MembersIfAlwaysAlone(const Wal::OpenResult& log) {
 // serving it beside that of its peers. A cluster that has shrunk may keep its old peers, and a compacted log may hide
 // that it has.
 absl::Status CheckNotFoundedAlone(const NodeConfig& config, FileSystem& files, const Wal::OpenResult& log) {
-  const std::optional<Members> alone = config.first_members.size() < 2 ? std::nullopt : MembersIfAlwaysAlone(log);
+  const bool names_others = config.first_members.size() > 1 || config.core.joins;
+  const std::optional<Members> alone = names_others ? MembersIfAlwaysAlone(log) : std::nullopt;
   if (!alone) return absl::OkStatus();
 
   const bool is_founder = log.base.index ? log.base.index == offline::IndexOfAdoption(files, config.data_dir)
                                          : !alone->nodes.empty() && alone->nodes.begin()->second.incarnation ==
                                                                         log.hard_state.owner.incarnation;
   if (is_founder) {
-    return WithCure(absl::FailedPreconditionError(
-                        config.data_dir +
-                        ": holds a cluster that this node has founded alone, but now the node is given peers; to form "
-                        "a new cluster "
-                        "with them, empty the directory; to keep its data, start without peers and let them join"),
-                    {Cure::Kind::kStartAlone});
+    return absl::FailedPreconditionError(
+        config.data_dir +
+        ": holds a cluster that this node has founded alone, but now the node is given peers or told to join; to be in "
+        "one cluster with the others, move the directory away; to keep its data instead, first stop and empty all "
+        "other nodes (docs/operations/recovery.md#several-clusters)");
   }
   if (!config.restored_node_refuses_peers || !log.base.index ||
       log.base.index != offline::IndexOfRestoredBackup(files, config.data_dir))
     return absl::OkStatus();
-  // This has no cure to print: on every restored node, it would start a cluster of its own.
   return absl::FailedPreconditionError(
       config.data_dir +
-      ": was restored as a cluster of one node, but now the node is given peers; restore one node, and let the others "
-      "join (docs/operations/backup.md#restore-a-cluster); start only that one node without peers");
+      ": was restored as a cluster of one node, but now the node is given peers or told to join; restore one node, and "
+      "let the others join (docs/operations/backup.md#restore-a-cluster); start only that one node without peers and "
+      "without -join");
 }
 
 }  // namespace

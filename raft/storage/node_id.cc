@@ -7,7 +7,7 @@ namespace raftly {
 absl::Status CheckNodeId(const NodeId& id) {
   if (id.empty()) return absl::InvalidArgumentError("the node id is empty");
   const bool clean = std::all_of(id.begin(), id.end(), [](char c) {
-    return c > ' ' && c < 0x7F && c != ',' && c != '=' && c != '/' && c != '\\' && c != '"';
+    return c > ' ' && c < 0x7F && c != ',' && c != '=' && c != '/' && c != '\\' && c != '"' && c != '\'';
   });
   if (!clean || id == "." || id == "..") {
     return absl::InvalidArgumentError(

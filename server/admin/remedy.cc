@@ -77,9 +77,8 @@ Advisor AdvisorOf(const Options& options) {
 }
 
 std::string RemedyFor(const absl::Status& why, const Options& options) {
-  if (const std::optional<Cure> cure = CureOf(why))
-    return cure->kind == Cure::Kind::kRejoin ? RejoinCommands(options)
-                                             : absl::StrCat("  ", StartWithoutOthers(options), "\n");
+  if (const std::optional<Cure> cure = CureOf(why); cure && cure->kind == Cure::Kind::kRejoin)
+    return RejoinCommands(options);
   if (!absl::IsDataLoss(why)) return {};
   // We cannot tell whether the cluster has other members, so give advice for both cases. Even a node that was started
   // without -peers and -join may have peers, because a restart does not need these flags.

@@ -90,7 +90,8 @@ class Addresses(Machines):
         own.kill()
         own.wait()
         self.start(2, "-join=http://10.0.0.1:8001", host="10.0.0.2")
-        self.assertTrue(eventually(lambda: "-join is ignored" in self.log(2) and writes(2)), self.log(2))
+        self.assertEqual(self.wait_for(self.servers[2].poll), 1)
+        self.assertIn("founded alone", self.log(2))
         self.assertEqual(list(addresses(1)), ["node1"])
 
     def test_cluster_that_has_shrunk_to_one_node_may_keep_its_peers(self):
@@ -102,6 +103,9 @@ class Addresses(Machines):
         alone.wait()
         self.start(1, PEERS[1], HTTP_PEERS)
         self.assertTrue(eventually(lambda: writes(1)), self.log(1))
+        self.stop(1)
+        self.start(1, "-join=http://10.0.0.2:8001", host="10.0.0.1")
+        self.wait_for(lambda: "-join is ignored" in self.log(1) and writes(1))
 
     def test_founder_with_one_address_for_two_peers_is_refused(self):
         node = self.start(1, "-peers=node2=10.0.0.2:7001,node3=10.0.0.2:7001", HTTP_PEERS)

@@ -87,6 +87,13 @@ class Advice(Machines):
         self.start_as_printed(2, start)
         self.await_voters(THREE)
 
+    def test_lost_directory_of_a_node_whose_join_is_outdated(self):
+        self.start_cluster()
+        self.wipe(3)
+        self.start(3, "-join=http://10.0.0.5:8001")
+        self.do(self.problem(1, "directory_lost")["command"])
+        self.assertIn("`-join` may be outdated", self.problem(1, "not_acknowledging", "action")["action"])
+
     def test_two_lost_directories(self):
         five = right_addresses(1, 2, 3, 4, 5)
         for i in range(1, 6):
@@ -128,7 +135,13 @@ class Advice(Machines):
         self.found_with_typo(("10.0.0.3:7001", "10.0.0.3:8999"))
         self.stop(1)
         self.start(1, *USUAL)
-        self.do(self.problem(1, "no_report")["command"])
+        problem = self.problem(1, "no_report", "action")
+        self.assertNotIn("command", problem)
+        self.assertRegex(problem["action"], "stored address of node3 is 10.0.0.3:8999.* name 10.0.0.3:8001")
+        self.wait_for(lambda: writes(3))
+        self.stop(3)
+        self.start(3, *USUAL)
+        self.do(self.logged(3, "differs from the log"))
         self.await_voters(THREE)
 
     def test_wrong_host(self):
@@ -136,8 +149,8 @@ class Advice(Machines):
         command = self.problem(3, "address_wrong")["command"]
         self.stop(1)
         self.start(1, *USUAL)
-        self.assertEqual(self.logged(1, "differs from the log"), command)
-        self.assertEqual(self.problem(1, "node_unreachable")["command"], command)
+        self.assertNotIn("command", self.problem(1, "node_unreachable", "action"))
+        self.assertRegex(self.log(1), "differs from the log.* given=10.0.0.3:7001 stored=10.0.0.5:7001 see=")
         self.do(command)
         self.await_voters(THREE)
 
@@ -163,10 +176,10 @@ class Advice(Machines):
         self.stop(1, 2, 3)
         for i in (1, 2, 3):
             self.start(i, *flags)
-            command = self.problem(f"10.0.0.{i}:8002", "no_quorum")["command"]
-            self.assertEqual(self.logged(i, "differs from the log"), command)
+            self.assertNotIn("command", self.problem(f"10.0.0.{i}:8002", "no_quorum", "action"))
+            self.assertNotIn("command=", self.log(i))
             self.stop(i)
-            self.do(command)
+            self.do(f"raftly-server -recover '{self.directory}/{i}' {' '.join(peer_flags(moved))}")
         for i in (1, 2, 3):
             self.start(i, *flags)
         self.await_voters(moved)
@@ -182,7 +195,7 @@ class Advice(Machines):
         self.stop(3)
         problem = self.problem(1, "node_unreachable", "evidence")
         self.assertNotIn("command", problem)
-        self.assertIn("10.0.0.3:7001", problem["evidence"])
+        self.assertIn("10.0.0.3:7001", problem["action"])
 
     def test_outdated_flags_of_a_node_that_has_only_led_yield_no_command(self):
         self.start_alone()
@@ -212,14 +225,17 @@ class Advice(Machines):
 
     def test_refused_changes_of_the_members(self):
         self.start_alone()
-        odd = "-it's$x"
+        odd = "-its$x"
         for request_words, learners in [("replace nobody a 10.0.0.5:1 10.0.0.5:2", {"a": "10.0.0.5:1"}),
                                         ("add a 10.0.0.5:3 10.0.0.5:4", {"a": "10.0.0.5:3"}),
-                                        ('add -- "-it\'s\\$x" 10.0.0.5:3 10.0.0.5:4', {odd: "10.0.0.5:3"}),
-                                        ("replace node1 b 10.0.0.5:3 10.0.0.5:4", {}),
-                                        ("add c localhost:5 localhost:6", {"c": "10.0.0.5:5"})]:
+                                        ('add -- "-its\\$x" 10.0.0.5:3 10.0.0.5:4', {odd: "10.0.0.5:3"}),
+                                        ("add c localhost:5 localhost:6", {odd: "10.0.0.5:3", "c": "10.0.0.5:5"})]:
             self.do(self.refusal(f"{MEMBER} {request_words}").replace("<host>", "10.0.0.5"))
             self.assertEqual({node: grpc for node, (grpc, _) in addresses(1).items() if node != "node1"}, learners)
+        for request_words, why in [("replace node1 b 10.0.0.5:3 10.0.0.5:4", "remove it first"),
+                                   ('add "it\'s" 10.0.0.5:7 10.0.0.5:8', "quotes")]:
+            error = self.shell(f"{MEMBER} {request_words}").stderr
+            self.assertEqual((why in error, indented(error)), (True, []), error)
 
     def test_only_voter(self):
         self.start_alone()
@@ -262,8 +278,9 @@ class Advice(Machines):
         existing = [*USUAL, "-initial-cluster-state=existing"]
         self.start_alone()
         self.stop(1)
-        [command] = self.refused_start(1, *existing)
-        self.start_as_printed(1, command)
+        self.assertEqual(self.refused_start(1, *existing), [], "the others may have founded a cluster")
+        self.assertIn("first stop and empty all other nodes", self.log(1))
+        self.start(1, host="10.0.0.1")
         self.wait_for(lambda: request(1, "GET", "/keys/k")[0] == 200)
         self.do(f"raftly-client 10.0.0.1:8001 backup '{self.directory}/backup'")
         self.wipe(1)

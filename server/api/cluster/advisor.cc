@@ -50,7 +50,7 @@ Words ClientWords(const Advisor& advisor, const Cure& cure, const std::map<NodeI
   if (advisor.https && !advisor.ca_file.empty()) words.insert(words.end(), {"-ca", advisor.ca_file});
   if (advisor.needs_token) words.insert(words.end(), {"-token-file", "<token-file>"});
   const bool adds = cure.kind == Cure::Kind::kAdd;
-  const char* const verb = adds ? "add" : cure.kind == Cure::Kind::kRemove ? "remove" : "replace";
+  const char* const verb = adds ? "add" : "replace";
   words.insert(words.end(), {EndpointsOf(members, cure.old, advisor.https ? "https://" : ""), "member", verb});
   if (adds && cure.stays_learner) words.emplace_back("-learner");
 

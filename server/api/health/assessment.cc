@@ -54,6 +54,14 @@ class Assessment {
     if (seen_.configuration.voters.empty()) return AsOutsider(WithoutMembers());
     FindLeader();
     const MemberProblems members(seen_, reports_, health_.leader_id, leader_);
+    // The peers of a new node that is held back need not be the members of the cluster.
+    if (!ReportOf(seen_.self)->held_back_by.empty()) {
+      std::optional<HealthProblem> own = members.ExplainSilence(seen_.self);
+      if (own && own->kind == "held_back") {
+        own->severity = Severity::kCritical;
+        return AsOutsider({*own});
+      }
+    }
     for (const NodeId& id : seen_.configuration.OtherMembers({})) health_.nodes.push_back(Examine(id));
     CountVoters();
     CheckMajority();
@@ -375,6 +383,9 @@ class Assessment {
     problem.action = error.empty() ? absl::StrCat(member.id, " is running. Check the network between its gRPC port ",
                                                   "and the leader, ", health_.leader_id, ".")
                                    : absl::StrCat("Correct the error that ", member.id, " reports: ", error, ".");
+    if (ReportOf(member.id)->commit_index == 0)
+      problem.action +=
+          " If it was started on an empty directory, its `-join` may be outdated: it must name a current member.";
     problem.docs = kNetworkDocs;
     return problem;
   }

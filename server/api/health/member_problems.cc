@@ -46,19 +46,12 @@ MemberProblems::MemberProblems(const ClusterObservation& seen, const Reports& re
   for (const auto& [id, peer] : leader->peers) stored_.nodes[id] = {peer.grpc, peer.http};
 }
 
-// A member knows its gRPC address best. This node's flags may be out of date, so they count only for a member that has
-// never answered at its stored HTTP address.
-std::map<NodeId, Member> MemberProblems::BetterAddresses() const {
-  std::map<NodeId, Member> known = seen_.advisor.given;
-  for (const auto& [id, node] : seen_.nodes) {
-    if (node.report && id != seen_.self) known.erase(id);
-  }
-  for (const auto& [id, report] : reports_) known[id].peer_address = report->grpc;
-  return DifferingAddresses(stored_, known);
-}
-
+// Flags are often outdated, so those of a node count only for its own addresses.
 std::optional<Member> MemberProblems::BetterAddressesOf(const NodeId& id) const {
-  const std::map<NodeId, Member> better = BetterAddresses();
+  if (!reports_.contains(id)) return std::nullopt;
+  Member own = id == seen_.self && seen_.advisor.given.contains(id) ? seen_.advisor.given.at(id) : Member{};
+  own.peer_address = reports_.at(id)->grpc;
+  const std::map<NodeId, Member> better = DifferingAddresses(stored_, {{id, own}});
   if (leader_id_.empty() || !better.contains(id)) return std::nullopt;
   std::map<NodeId, Member> future = stored_.nodes;
   future[id] = better.at(id);
@@ -66,6 +59,8 @@ std::optional<Member> MemberProblems::BetterAddressesOf(const NodeId& id) const 
 }
 
 std::string MemberProblems::CommandToReplace(const NodeId& id, const Member& addresses) const {
+  // An empty node knows the others only from its flags.
+  if (id != seen_.self && !reports_.at(seen_.self)->held_back_by.empty()) return {};
   // Followers cannot forward a request to a leader whose address is wrong, and an empty node knows no leader.
   std::map<NodeId, Member> to_ask = stored_.nodes;
   if (id == leader_id_) to_ask = {{id, addresses}};
@@ -109,17 +104,6 @@ std::optional<HealthProblem> MemberProblems::ExplainSilence(const NodeId& id) co
 
 void MemberProblems::NameAddresses(HealthProblem& problem) const {
   const std::string& kind = problem.kind;
-  if ((kind == "no_quorum" || kind == "no_leader") && leader_id_.empty()) {
-    const std::map<NodeId, Member> better = BetterAddresses();
-    if (HasQuorum(stored_.configuration, [&](const NodeId& id) { return !better.contains(id); })) return;
-    problem.action +=
-        " If the nodes have moved to the addresses in the flags, stop all, and run the command for each data "
-        "directory.";
-    problem.docs = "docs/operations/recovery.md#all-addresses-have-changed";
-    problem.command = seen_.advisor.CommandFor({.kind = Cure::Kind::kChangeAddresses, .nodes = better}, {});
-    return;
-  }
-
   const bool grpc_fails = kind == "node_unreachable" || kind == "not_acknowledging" || kind == "leader_unreachable";
   const bool http_fails = kind == "node_unreachable" || kind == "no_report";
   const NodeId& id = kind == "leader_unreachable" ? leader_id_ : problem.node;
@@ -134,6 +118,12 @@ void MemberProblems::NameAddresses(HealthProblem& problem) const {
   const Member& stored = stored_.nodes.at(id);
   const std::string& failing = grpc_fails ? stored.peer_address : stored.client_address;
   if (!failing.empty()) absl::StrAppend(&problem.action, " The stored address of ", id, " is ", failing, ".");
+  if (const auto given = DifferingAddresses(stored_, seen_.advisor.given); given.contains(id)) {
+    const std::string& other = grpc_fails ? given.at(id).peer_address : given.at(id).client_address;
+    if (other != failing)
+      absl::StrAppend(&problem.action, " The flags of ", seen_.self, ", which may be outdated, name ", other, "; see ",
+                      kAddressDocs, ".");
+  }
 
   Member better = BetterAddressesOf(id).value_or(stored);
   if (!grpc_fails) better.peer_address = stored.peer_address;

@@ -17,11 +17,11 @@ class MemberProblems {
   // Returns why a member that has sent a report does not answer a leader, or nullopt if the report does not show that.
   std::optional<HealthProblem> ExplainSilence(const NodeId& id) const;
 
-  // If `problem` is about a connection, adds the stored address to it, and a command if the flags name another one.
+  // If `problem` is about a connection, adds the stored address to it, and a command if the member itself names another
+  // one.
   void NameAddresses(HealthProblem& problem) const;
 
  private:
-  std::map<NodeId, Member> BetterAddresses() const;
   std::optional<Member> BetterAddressesOf(const NodeId& id) const;
   std::string CommandToReplace(const NodeId& id, const Member& addresses) const;
 
