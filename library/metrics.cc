@@ -3,6 +3,13 @@
 #include "absl/strings/str_replace.h"
 
 namespace raftly {
+namespace {
+
+std::string LabelOf(const NodeId& member) {
+  return "{member=\"" + absl::StrReplaceAll(member, {{"\\", "\\\\"}, {"\"", "\\\""}}) + "\"}";
+}
+
+}  // namespace
 
 void EventCounters::OnEvent(const NodeEvent& event) {
   MutexLock lock(mutex_);
@@ -44,10 +51,13 @@ std::map<std::string, double> EventCounters::Collect(const Node::Status& status,
                                            {"raft_leader_changes_total", leader_changes_.count},
                                            {"raft_corruptions_total", corruptions_.count}};
   for (const auto& [id, member] : status.members) {
-    const std::string label = "{member=\"" + absl::StrReplaceAll(id, {{"\\", "\\\\"}, {"\"", "\\\""}}) + "\"}";
+    const std::string label = LabelOf(id);
+    if (id != status.id) metrics["raft_member_differences_total" + label] = 0;
     if (member.answers) metrics["raft_member_answers" + label] = *member.answers;
     if (member.lag) metrics["raft_member_lag_entries" + label] = static_cast<double>(*member.lag);
   }
+  for (const auto& [id, difference] : status.differences)
+    metrics["raft_member_differences_total" + LabelOf(id)] = static_cast<double>(difference.count);
   return metrics;
 }
 

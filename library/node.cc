@@ -237,6 +237,7 @@ class RunningNode final : public Node, private NodeObserver {
   std::atomic<int> queued_log_lines_ = 0;
   mutable Mutex mutex_;
   absl::Status error_ ABSL_GUARDED_BY(mutex_);
+  std::map<NodeId, Difference> differences_ ABSL_GUARDED_BY(mutex_);
   std::set<std::string> backup_paths_ ABSL_GUARDED_BY(mutex_);  // of the backups that have no result yet
 
   ThreadLoop callbacks_{"raftly-callback"};
@@ -357,6 +358,11 @@ void RunningNode::Tolerate(const absl::Status& status) {
 
 void RunningNode::OnEvent(const NodeEvent& event) {
   if (const auto* fatal = std::get_if<FatalError>(&event)) Fail(fatal->why);
+  if (const auto* found = std::get_if<StatesDiffer>(&event)) {
+    MutexLock lock(mutex_);
+    Difference& difference = differences_[found->peer];
+    difference = {.count = difference.count + 1, .last_index = found->at};
+  }
 }
 
 Node::Status RunningNode::status() const {
@@ -371,6 +377,7 @@ Node::Status RunningNode::status() const {
   result.removed = raft.removed;
   if (raft.removed) result.members.erase(options_.id);
   MutexLock lock(mutex_);
+  result.differences = differences_;
   result.error = error_;
   if (!error_.ok()) return result;
   result.role = raft.role;

@@ -104,6 +104,13 @@ def measure(home, mib, nodes):
     *founders, fourth = free_addresses(4)
     nodes += [Node(home, address, *founders) for address in founders]
     nodes[0].write("CREATE TABLE t(value)")
+    term = int(nodes[0].ask("term"))
+
+    def report_elections(when):
+        nonlocal term
+        before, term = term, int(nodes[0].ask("term"))
+        report(f"elections {when}", term - before, "")
+
     rows, row = 0, f"('{'x' * ROW_BYTES}')"
     began = time.monotonic()
     while rows * ROW_BYTES < mib * MIB:
@@ -123,6 +130,7 @@ def measure(home, mib, nodes):
         wait_until_current(node)
     report("time to fill the database", time.monotonic() - began, "s")
     wait_for_rest()
+    report_elections("while the database is filled")
     database = nodes[1].disk_bytes("state/db")
     report("database", database / MIB, "MiB")
     report("log", nodes[1].disk_bytes("raft*.wal") / MIB, "MiB")
@@ -134,6 +142,7 @@ def measure(home, mib, nodes):
     read = nodes[1].counter("io", "rchar")
     report("read by a restart", read / MIB, "MiB")
     report("read by a restart / database", 100 * read / database, "%")
+    report_elections("at the restart (1 if that node has led)")
 
     for node in nodes:
         node.reset_peak_memory()
@@ -153,6 +162,7 @@ def measure(home, mib, nodes):
     began = time.monotonic()
     wait_for_rest()
     report("time until the transfer's files are deleted", time.monotonic() - began, "s")
+    report_elections("during and after the transfer")
     report("snapshot files that remain", max(node.transfer_bytes() for node in nodes) / MIB, "MiB")
     report("disk after the transfer / (database + log)", max(node.disk_ratio() for node in nodes), "x")
 

@@ -75,6 +75,8 @@ constexpr KindOfViolation kKindsOfViolation[] = {
      " is committed there"},
     {Violation::kStatesDiffer, properties::kEqualStates,
      "equal states: after index {index} the state of {node} differs from that of other nodes"},
+    {Violation::kResultsDiffer, properties::kEqualStates,
+     "equal states: {node} reports that Apply has returned other results on {other}, at or before index {index}"},
     {Violation::kLoadedStateDiffers, properties::kEqualStates,
      "equal states: the snapshot at index {index} that {node} loaded differs from the state of other nodes at that"
      " index"},

@@ -89,6 +89,7 @@ struct Violation {
     kOtherEntryAcknowledged,
     kUncommittedEntryAcknowledged,
     kStatesDiffer,
+    kResultsDiffer,
     kLoadedStateDiffers,
     kNonVoterCampaigns,
     kOutdatedConfiguration,

@@ -232,6 +232,13 @@ void SimCluster::Observer::On(const Corruption& corruption) {
   cluster_.ReportViolation({.kind = Violation::kDataCorruptWithoutFault, .detail = what});
 }
 
+// The safety checker compares whole states itself.
+void SimCluster::Observer::On(const StatesDiffer& event) {
+  if (!run_.alive || !event.in_results) return;
+  cluster_.ReportViolation(
+      {.kind = Violation::kResultsDiffer, .node = cluster_.id(run_.index), .other = event.peer, .index = event.at});
+}
+
 void SimCluster::Observer::On(const RepairEvent& event) { cluster_.OnRepair(run_, event); }
 
 void SimCluster::Observer::On(const FatalError& event) {

@@ -38,6 +38,7 @@ class SimCluster::Observer : public NodeObserver {
   void On(const SnapshotDamaged& event);
   void On(const StateOutdated& event);
   void On(const Corruption& corruption);
+  void On(const StatesDiffer& event);
   void On(const ClusterIdLearned& event);
   void On(const OldCopyFound& event);
   void On(const RepairEvent& event);

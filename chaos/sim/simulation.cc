@@ -412,6 +412,9 @@ std::string AdviceFor(const Violation& violation) {
       return "Two nodes applied the same entries and got different digests. Check that Apply and Digest use no clock, "
              "random number, address or order of a hash table. If the node has loaded a snapshot, also check that "
              "snapshots and Digest cover all state that Apply uses.";
+    case Violation::kResultsDiffer:
+      return "A result must depend only on the state and the command. Check that it contains no time, address or name "
+             "of a node, and nothing that a restart or a snapshot loses.";
     case Violation::kLoadedStateDiffers:
       return "Check that the exporter writes all state as it was when Save was called, although Apply continues "
              "between the calls of Read. Check that the importer replaces all of the old state.";

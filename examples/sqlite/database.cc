@@ -1,5 +1,6 @@
 #include "database.h"
 
+#include <cstdint>
 #include <stdexcept>
 #include <utility>
 
@@ -7,6 +8,9 @@ namespace sql {
 namespace {
 
 constexpr int kPagesPerCheckpoint = 1000;  // SQLite's default
+// A checksum is limited by size and not by time, because it must cover the same rows on every node.
+constexpr size_t kValuesPerChecksum = 50'000;
+constexpr size_t kBytesPerChecksum = 4 << 20;
 
 // These functions could return different values on different nodes.
 constexpr const char* kNondeterministicFunctions[] = {
@@ -57,6 +61,16 @@ int AddRow(void* rows, int columns, char** values, char** /*names*/) {
   return SQLITE_OK;
 }
 
+// FNV-1a, which is the same on every machine, unlike std::hash.
+void AddToHash(std::string_view bytes, uint64_t& hash) {
+  for (const unsigned char byte : bytes) hash = (hash ^ byte) * 0x100000001b3;
+}
+
+std::string_view ValueOf(sqlite3_stmt* row, int column) {
+  const auto* bytes = static_cast<const char*>(sqlite3_column_blob(row, column));
+  return {bytes, static_cast<size_t>(sqlite3_column_bytes(row, column))};
+}
+
 }  // namespace
 
 Database::Database(std::shared_ptr<raftly::Storage> storage) : vfs_(std::move(storage)) {
@@ -85,8 +99,34 @@ absl::StatusOr<Rows> Database::Run(std::string_view statements, Access access) {
   access_ = access;
   Rows rows;
   const int code = sqlite3_exec(connection_.get(), std::string(statements).c_str(), AddRow, &rows, nullptr);
+  if (absl::Status status = StatusOrThrow(code); !status.ok()) return status;
+  return rows;
+}
+
+absl::StatusOr<Rows> Database::Checksum(std::string_view query) {
+  access_ = Access::kRead;
+  sqlite3_stmt* row = nullptr;
+  int code = sqlite3_prepare_v2(connection_.get(), query.data(), static_cast<int>(query.size()), &row, nullptr);
+  const std::unique_ptr<sqlite3_stmt, decltype(&sqlite3_finalize)> statement(row, sqlite3_finalize);
+  uint64_t hash = 0xcbf29ce484222325;
+  for (size_t values = 0, bytes = 0; row != nullptr && (code = sqlite3_step(row)) == SQLITE_ROW;) {
+    for (int column = 0; column < sqlite3_column_count(row); ++column, ++values) {
+      const int type = sqlite3_column_type(row, column);
+      const std::string_view value = ValueOf(row, column);
+      AddToHash(std::to_string(type) + std::to_string(value.size()) + ":", hash);
+      AddToHash(value, hash);
+      bytes += value.size();
+    }
+    if (values >= kValuesPerChecksum || bytes >= kBytesPerChecksum)
+      return Rows{Row{std::to_string(hash), std::string(ValueOf(row, 0))}};
+  }
+  if (absl::Status status = StatusOrThrow(code); !status.ok()) return status;
+  return Rows{Row{std::to_string(hash)}};
+}
+
+absl::Status Database::StatusOrThrow(int code) {
   if (!vfs_.error().ok()) throw std::runtime_error(vfs_.error().ToString());
-  if (code == SQLITE_OK) return rows;
+  if (code == SQLITE_OK || code == SQLITE_DONE) return absl::OkStatus();
 
   const std::string message = sqlite3_errmsg(connection_.get());
   if (code == SQLITE_CORRUPT || code == SQLITE_NOMEM) throw std::runtime_error(message);

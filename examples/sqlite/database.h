@@ -39,12 +39,17 @@ class Database {
   absl::StatusOr<Rows> Run(std::string_view statements, Access access);
   // Runs the state machine's own statements. They contain no mistakes, so every error is thrown.
   Rows RunOrThrow(std::string_view statements);
+  // Reads as many rows of a query as take well under 100 ms. Returns one row with their checksum. If the query may have
+  // more, that row also holds the first column of the last one that was read.
+  absl::StatusOr<Rows> Checksum(std::string_view query);
 
   bool in_transaction() const;
   // Without automatic checkpoints, a commit changes only the WAL, and not the database file.
   void SetAutomaticCheckpoints(bool enabled);
 
  private:
+  absl::Status StatusOrThrow(int code);
+
   StorageVfs vfs_;  // must outlive the connection
   Access access_ = Access::kEverything;
   std::unique_ptr<sqlite3, decltype(&sqlite3_close)> connection_{nullptr, sqlite3_close};

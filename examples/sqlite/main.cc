@@ -9,7 +9,9 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/numbers.h"
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "check.h"
 #include "raftly/node.h"
 #include "retry.h"
 #include "sql_machine.h"
@@ -52,6 +54,7 @@ absl::StatusOr<std::string> Serve(raftly::Node& node, const sql::SqlMachine& mac
   if (verb == "read") return Read(node, machine, rest);
   if (verb == "write") return Write(node, rest);
   if (verb == "id") return NewId(node);
+  if (verb == "term") return absl::StrCat("ok ", node.status().term.value);
   if (verb == "once") {
     const auto [id, statements] = SplitFirstWord(rest);
     return WriteWithId(node, id, statements);
@@ -65,6 +68,7 @@ absl::StatusOr<std::string> Serve(raftly::Node& node, const sql::SqlMachine& mac
 std::optional<raftly::NodeOptions> ParseArguments(const std::vector<std::string>& arguments) {
   constexpr std::string_view kLogBytes = "--log-bytes=";
   // Compaction copies nothing, so it can be frequent. That keeps the log short, all of which a restart must read.
+  // In production, raise keep_log_bytes to what is written during the longest restart.
   raftly::NodeOptions options{.application = "sqlite", .accept_joins = true, .snapshot_log_bytes = 8 << 20};
   for (const std::string& argument : arguments) {
     if (argument == "--join") {
@@ -85,13 +89,16 @@ std::optional<raftly::NodeOptions> ParseArguments(const std::vector<std::string>
 }  // namespace
 
 int main(int argc, char** argv) {
-  const std::optional<raftly::NodeOptions> options = ParseArguments({argv + 1, argv + argc});
+  std::optional<raftly::NodeOptions> options = ParseArguments({argv + 1, argv + argc});
   if (!options) {
     std::cerr << kUsage;
     return 1;
   }
 
   sql::SqlMachine machine;  // must outlive the node
+  options->on_leading = [&](raftly::Node& leader, raftly::Term, const std::stop_token& lost) {
+    sql::CheckWhileLeading(leader, machine, lost);
+  };
   const auto node = raftly::Node::Start(*options, machine);
   if (!node.ok()) {
     std::cerr << node.status() << "\n" << kUsage;

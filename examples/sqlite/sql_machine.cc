@@ -8,6 +8,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_replace.h"
 
 namespace sql {
 namespace {
@@ -23,6 +24,8 @@ std::string FormatResult(const absl::StatusOr<Rows>& rows) {
 
 // Records may contain any bytes. In Base64, they are valid strings in SQL.
 std::string ToLiteral(const std::string& bytes) { return "'" + absl::Base64Escape(bytes) + "'"; }
+
+std::string ToIdentifier(const std::string& name) { return "`" + absl::StrReplaceAll(name, {{"`", "``"}}) + "`"; }
 
 }  // namespace
 
@@ -90,7 +93,9 @@ void SqlMachine::ExecuteCommands(raftly::Batch& batch) {
 // Executes all statements of the command or none, and sets its result. Returns false if it has ended the transaction.
 bool SqlMachine::ExecuteCommand(raftly::Batch::Command& command) {
   database_->RunOrThrow("SAVEPOINT command");
-  const absl::StatusOr<Rows> rows = database_->Run(command.data, Access::kWrite);
+  const absl::StatusOr<Rows> rows = command.data.starts_with(kCheckPrefix)
+                                        ? database_->Checksum(command.data)
+                                        : database_->Run(command.data, Access::kWrite);
   command.result = FormatResult(rows);
   if (!database_->in_transaction()) return false;
 
@@ -111,6 +116,27 @@ void SqlMachine::StoreRecords(const raftly::Records& records) {
 
 std::string SqlMachine::Query(std::string_view query) const {
   return FormatResult(database_->Run(query, Access::kRead));
+}
+
+std::vector<Table> SqlMachine::Tables() const {
+  std::vector<Table> tables = {{"sqlite_schema", "name", "quote(name), sql"}};
+  for (const Row& row : database_->RunOrThrow("SELECT name FROM sqlite_schema WHERE type = 'table'")) {
+    if (row[0] == "raftly_records") continue;
+    const std::string name = ToIdentifier(row[0]);
+    // This pragma lists the columns of a table WITHOUT ROWID, and nothing for other tables.
+    std::vector<std::string> key;
+    bool has_plain_order = true;
+    for (const Row& column : database_->RunOrThrow("PRAGMA index_xinfo(" + name + ")")) {
+      const std::string &is_descending = column[3], &collation = column[4], &is_in_key = column[5];
+      if (is_in_key == "0") continue;
+      key.push_back(ToIdentifier(column[2]));
+      has_plain_order &= is_descending == "0" && collation == "BINARY";
+    }
+    if (!has_plain_order) continue;  // each checking command might sort the whole table
+    if (key.empty()) key = {"_rowid_"};
+    tables.push_back({name, absl::StrJoin(key, ", "), "quote(" + absl::StrJoin(key, ") || ',' || quote(") + "), *"});
+  }
+  return tables;
 }
 
 // ---- Compaction and snapshots --------------------------------------------------------------------------------------

@@ -5,6 +5,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "database.h"
 #include "raftly/state_machine.h"
@@ -14,6 +15,16 @@ namespace sql {
 // A command that needs a newer version of this program or of SQLite begins with a comment such as "/* version 2 */".
 // Returns InvalidArgument for any such command, because this is version 1.
 absl::Status CheckVersion(std::string_view command);
+
+// A checking command is this prefix and a query. Database::Checksum describes its result.
+inline constexpr char kCheckPrefix[] = "/* check */ ";
+
+// The parts of a query that reads a table in key order.
+struct Table {
+  std::string name;
+  std::string key;      // one or more columns, separated by commas
+  std::string columns;  // the first one holds the row's key as SQL literals
+};
 
 class SqlMachine : public raftly::DiskStateMachine {
  public:
@@ -26,6 +37,8 @@ class SqlMachine : public raftly::DiskStateMachine {
 
   // Runs SQL that only reads. Call this method inside Node::Read.
   std::string Query(std::string_view query) const;
+  // Returns the schema and the tables of clients. Call this method inside Node::Read.
+  std::vector<Table> Tables() const;
 
  private:
   // The progress of an exporter through the database file.

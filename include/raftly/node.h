@@ -69,6 +69,11 @@ class Node {
     std::optional<bool> answers = {};  // whether the member has answered within the last election timeout
     std::optional<uint64_t> lag = {};  // how many committed entries it lacks; unknown until it has acknowledged one
   };
+  // Apply has returned other results on a member than on this node. Either of the two may be the wrong one.
+  struct Difference {
+    uint64_t count = 0;  // how often their results have begun to differ
+    Index last_index;    // where this was last found; the command is at this index, or shortly before it
+  };
   struct Status {
     NodeId id;
     Role role = Role::kFollower;
@@ -86,6 +91,8 @@ class Node {
     // An error while this node is empty and founds no cluster, because other nodes have one. The message names them,
     // and says what to do. The node keeps running.
     absl::Status held_back = {};
+    // The differences that this node has found while it led. They are kept until it restarts, and stop no node.
+    std::map<NodeId, Difference> differences = {};
   };
 
   // Reads the directory, brings `machine` to the stored state, and starts to take part in the cluster. Does not wait

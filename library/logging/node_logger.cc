@@ -446,7 +446,8 @@ void NodeLogger::On(const Corruption& corruption) {
 
 void NodeLogger::On(const StatesDiffer& event) {
   if (!rejections_.Allow("state of " + event.peer, now_)) return;
-  log_.Error("state of a peer differs from the state of the leader",
+  log_.Error(event.in_results ? "results of Apply differ between a peer and this leader: either may be wrong"
+                              : "state of a peer differs from the state of the leader",
              {{"peer", event.peer}, {"index", std::to_string(event.at.value)}});
 }
 

@@ -1094,8 +1094,9 @@ void RaftNode::Impl::LearnFromReply(const NodeId& peer, const Reply& reply) {
   memory_budget_.SetLimit(peer, append->memory_limit);
   apply_watchdog_.OnPeerApplied(peer, append->applied);
   if (append->peer_info) member_table_.SetPeerInfo(peer, *append->peer_info);
-  if (core_->progress().contains(peer) && integrity_.Compare(peer, append->digest, applier_->digests()))
-    observer_.OnEvent(StatesDiffer{peer, append->digest.index});
+  if (!core_->progress().contains(peer)) return;
+  if (const std::optional<Index> at = integrity_.Compare(peer, append->digest, applier_->digests()))
+    observer_.OnEvent(StatesDiffer{peer, *at, applier_->compares_results()});
 }
 
 // Gives up the vote of a data directory that is an old copy, by giving it an incarnation that is later than `known`.

@@ -83,16 +83,21 @@ absl::Status Integrity::CheckStateCanBeReplaced(const RaftCore& core, Time now) 
 
 // ---- The states of a leader's peers --------------------------------------------------------------------------------
 
-bool Integrity::Compare(const NodeId& peer, StateDigest theirs, const DigestHistory& ours) {
+std::optional<Index> Integrity::Compare(const NodeId& peer, StateDigest theirs, const DigestHistory& ours) {
+  const Index latest = ours.Latest().index;
+  if (const auto earlier = postponed_.find(peer); earlier != postponed_.end() && earlier->second.index <= latest)
+    theirs = postponed_.extract(earlier).mapped();
+  if (theirs.index > latest) postponed_.try_emplace(peer, theirs);
   const std::optional<uint64_t> hash = ours.Find(theirs.index);
-  if (!hash) return false;
-  if (*hash != theirs.hash) return state_differs_from_.insert(peer).second;
+  if (!hash) return std::nullopt;
+  if (*hash != theirs.hash) return state_differs_from_.insert(peer).second ? std::optional(theirs.index) : std::nullopt;
   state_differs_from_.erase(peer);
-  return false;
+  return std::nullopt;
 }
 
 void Integrity::ForgetFormerPeers(const RaftCore& core) {
   std::erase_if(state_differs_from_, [&](const NodeId& peer) { return !core.progress().contains(peer); });
+  std::erase_if(postponed_, [&](const auto& one) { return !core.progress().contains(one.first); });
 }
 
 }  // namespace raftly

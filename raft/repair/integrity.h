@@ -7,6 +7,7 @@
 // Not thread-safe. The node uses it on its loop.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -61,8 +62,8 @@ class Integrity {
 
   // ---- The states of a leader's peers
 
-  // Returns true if the peer's state has just begun to differ from ours.
-  bool Compare(const NodeId& peer, StateDigest theirs, const DigestHistory& ours);
+  // If the peer's state has just begun to differ from ours, returns the index at which they were compared.
+  std::optional<Index> Compare(const NodeId& peer, StateDigest theirs, const DigestHistory& ours);
   // Forgets the nodes that `core` does not replicate to.
   void ForgetFormerPeers(const RaftCore& core);
   const std::set<NodeId>& state_differs_from() const { return state_differs_from_; }
@@ -89,6 +90,8 @@ class Integrity {
   bool state_corrupt_ = false;
   Time corrupt_leader_since_ = kNever;  // kNever unless this node leads with a corrupt state
   std::set<NodeId> state_differs_from_;
+  // One digest of each peer that was ahead of us. Otherwise a peer that always is would never be compared.
+  std::map<NodeId, StateDigest> postponed_;
 };
 
 }  // namespace raftly

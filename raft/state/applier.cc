@@ -48,6 +48,7 @@ absl::Status Applier::ApplyOneByOne(std::span<CommittedEntry> entries) {
   for (CommittedEntry& item : entries) {
     std::string result;
     if (absl::Status status = state_machine_.ApplyBatch({&item.entry, 1}, {&result, 1}); !status.ok()) return status;
+    RecordResult(item.entry, result);
     Complete(item, result);
   }
   return absl::OkStatus();
@@ -79,8 +80,16 @@ absl::Status Applier::ApplyTogether(std::span<CommittedEntry> entries) {
   for (const CommittedEntry& item : entries) batch.push_back(item.entry);
   std::vector<std::string> results(batch.size());
   if (absl::Status status = state_machine_.ApplyBatch(batch, results); !status.ok()) return status;
-  for (size_t i = 0; i < entries.size(); ++i) Complete(entries[i], results[i]);
+  for (size_t i = 0; i < entries.size(); ++i) {
+    RecordResult(batch[i], results[i]);
+    Complete(entries[i], results[i]);
+  }
   return absl::OkStatus();
+}
+
+void Applier::RecordResult(const Entry& entry, std::string_view result) {
+  if (!compares_results_) return;
+  if (const std::optional<uint64_t> hash = results_.Add(entry, result)) digests_.Add({entry.index, *hash});
 }
 
 void Applier::Complete(CommittedEntry& item, const std::string& result) {

@@ -16,6 +16,7 @@
 #include "raft/state/digest_history.h"
 #include "raft/state/observer.h"
 #include "raft/state/pending.h"
+#include "raft/state/result_digest.h"
 #include "raftly/advanced/raw_state_machine.h"
 
 namespace raftly {
@@ -62,12 +63,15 @@ class Applier : public std::enable_shared_from_this<Applier> {
   // Returns the index of the last applied entry. May be called from any thread.
   Index applied() const { return Index{applied_.load(std::memory_order_acquire)}; }
   const DigestHistory& digests() const { return digests_; }
+  // Whether the digests cover the results of recent commands, because the state machine has no digest of its state.
+  bool compares_results() const { return compares_results_; }
 
  private:
   void ApplyAll(std::vector<CommittedEntry>& entries, Time committed_at);
   absl::Status ApplyOneByOne(std::span<CommittedEntry> entries);
   absl::Status SkipStoredEntries(std::span<CommittedEntry>& entries);
   absl::Status ApplyTogether(std::span<CommittedEntry> entries);
+  void RecordResult(const Entry& entry, std::string_view result);
   void Complete(CommittedEntry& item, const std::string& result);
   void PostNotification();
 
@@ -77,6 +81,7 @@ class Applier : public std::enable_shared_from_this<Applier> {
 
   const bool is_quick_ = state_machine_.traits().is_quick;
   const bool is_on_disk_ = state_machine_.stored().has_value();
+  const bool compares_results_ = is_on_disk_ || !state_machine_.running_digest();
   std::function<void(const absl::Status&)> on_failure_ = [](const absl::Status&) {};
 
   std::atomic<bool> stopped_ = false;
@@ -84,6 +89,7 @@ class Applier : public std::enable_shared_from_this<Applier> {
   LogPosition position_;  // last applied entry; used only on the executor that applies entries
   // Index of the last applied entry. Unlike `position_`, it may be read from any thread.
   std::atomic<uint64_t> applied_{0};
+  ResultDigest results_;  // used only on the executor that applies entries
   DigestHistory digests_;
   std::atomic<size_t> queued_batches_{0};
   Mutex mutex_;

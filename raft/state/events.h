@@ -170,6 +170,7 @@ using CorruptionHandler = std::function<void(Corruption)>;
 struct StatesDiffer {
   NodeId peer;
   Index at;
+  bool in_results = false;  // see Applier::compares_results
 };
 // The node has checked all its data for corruption (raft/repair/scrubber.h). On the snapshots executor.
 struct ScrubCompleted {};

@@ -104,6 +104,14 @@ TEST(Application, AnInvariantThatASnapshotBreaksIsReported) {
               MatchesRegex("invariant: on n[1-9] after loading the snapshot at index [0-9]+: the total is wrong"));
 }
 
+TEST(Application, ResultsThatDifferAreReportedAlthoughTheStatesAreEqual) {
+  struct WithoutModel : TallyApplication {
+    WithoutModel() : TallyApplication(TallyBug::kNondeterministicResult) {}
+    std::unique_ptr<sim::Model> NewModel() override { return nullptr; }
+  };
+  EXPECT_THAT(FirstFailure<WithoutModel>().violation, HasSubstr("Apply has returned other results"));
+}
+
 TEST(Application, ANondeterministicApplyIsReported) {
   const SimulationResult result = FirstFailure(TallyBug::kNondeterministicApply);
   EXPECT_THAT(result.violation, StartsWith("equal states: after index"));

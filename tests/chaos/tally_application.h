@@ -17,6 +17,7 @@ enum class TallyBug {
   kNone,
   kForgetsTotal,           // Apply does not always update the total.
   kNondeterministicApply,  // Apply depends on the process that runs it.
+  kNondeterministicResult,
   kSnapshotOmitsTotal,
   kImporterNeedsOnePart,
   kExporterNeverEnds,
@@ -49,6 +50,7 @@ class Tally : public RawStateMachine {
     std::string result = state.Execute(sim::Request::Write(std::string(entry.data.view())));
     if (bug_ == TallyBug::kForgetsTotal && entry.data.view() == "b7") state.total = previous.total;
     if (bug_ == TallyBug::kNondeterministicApply) state.Execute(sim::Request::Write(process_ % 2 == 0 ? "a0" : "a1"));
+    if (bug_ == TallyBug::kNondeterministicResult && process_ % 2 == 0) result += " ";
     return result;
   }
   Format format() const override { return {"tally", 1}; }

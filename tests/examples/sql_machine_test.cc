@@ -8,6 +8,7 @@
 #include <cstdlib>
 #include <filesystem>
 
+#include "examples/sqlite/check.h"
 #include "examples/sqlite/retry.h"
 #include "raft/env/posix_files.h"
 #include "raft/machine/file_storage.h"
@@ -53,6 +54,14 @@ class SqlMachineTest : public testing::Test {
     return results;
   }
   std::string Rows() { return machine_->Query("SELECT n FROM t"); }
+  // Returns the results of one round of checking commands.
+  std::vector<std::string> Checksums() {
+    std::vector<std::string> results;
+    for (const sql::Table& table : machine_->Tables())
+      sql::CheckTable(table, [&](const std::string& command) { return results.emplace_back(Apply({command})[0]); });
+    EXPECT_THAT(results, testing::Each(StartsWith("ok ")));
+    return results;
+  }
 
   std::string directory_ = testing::TempDir() + "sql-XXXXXX";
   std::shared_ptr<Storage> storage_;
@@ -115,6 +124,29 @@ TEST_F(SqlMachineTest, WalWithoutItsDatabaseGivesAnEmptyState) {
   ASSERT_EQ(storage_->Remove("db"), absl::OkStatus());
   EXPECT_EQ(Restart(), Records{});
   EXPECT_EQ(Rows(), "error no such table: t");
+}
+
+TEST_F(SqlMachineTest, CheckingCommandsCoverEveryRowInRanges) {
+  ASSERT_THAT(Apply({"WITH r(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM r LIMIT 60000) INSERT INTO t SELECT n FROM r",
+                     "CREATE TABLE [odd `name](a, b, v, PRIMARY KEY (b, a)) WITHOUT ROWID",
+                     "INSERT INTO [odd `name] SELECT n, 'it''s|', zeroblob(3000000) FROM t WHERE n <= 3"}),
+              testing::Each("ok"));
+  std::vector<std::string> before = Checksums();
+  EXPECT_EQ(before.size(), 1u + 3 + 2) << "the schema, many small rows, and a few large ones";
+  Restart();
+  EXPECT_EQ(Checksums(), before);
+  for (const char* change : {"UPDATE t SET n = 0 WHERE n = 25001", "UPDATE t SET n = '0' WHERE n = 0",
+                             "DELETE FROM t WHERE n = 60000", "UPDATE [odd `name] SET v = x'0001' WHERE a = 3",
+                             "UPDATE [odd `name] SET v = x'0002' WHERE a = 3", "CREATE INDEX i ON t(n)"}) {
+    ASSERT_THAT(Apply({change}), ElementsAre("ok"));
+    const std::vector<std::string> after = Checksums();
+    EXPECT_NE(std::exchange(before, after), after) << change;
+  }
+}
+
+TEST_F(SqlMachineTest, CheckingCommandOnlyReads) {
+  EXPECT_THAT(Apply({"/* check */ INSERT INTO t VALUES (1)", "/* check */ SELECT * FROM missing", "/* check */ "}),
+              ElementsAre("error not authorized", "error no such table: missing", StartsWith("ok ")));
 }
 
 TEST_F(SqlMachineTest, StorageListsTheFilesOfTheApplicationOnly) {

@@ -69,8 +69,8 @@ class RawStateMachine {
     for (size_t i = 0; i < entries.size(); ++i) results[i] = Apply(entries[i]);
     return absl::OkStatus();
   }
-  // Returns a hash of the whole state, which nodes compare to detect that their states differ. Return nullopt to turn
-  // this check off. Called after every entry, so update the hash in Apply instead of computing it here.
+  // Returns a hash of the whole state, which nodes compare to detect that their states differ. With nullopt, they
+  // compare the results of Apply. Called after every entry, so update the hash in Apply instead of computing it here.
   virtual std::optional<uint64_t> running_digest() const { return std::nullopt; }
 
   // Unlike the other methods, the next two are called from any thread and at any time.

@@ -75,5 +75,13 @@ TEST_F(IntegrityTest, ADifferentStateIsReportedOncePerDivergence) {
   EXPECT_TRUE(integrity_.state_differs_from().empty());
 }
 
+TEST_F(IntegrityTest, APeerThatIsAlwaysAheadIsComparedLater) {
+  DigestHistory ours;
+  EXPECT_FALSE(integrity_.Compare("b", {Index{1}, 99}, ours));
+  EXPECT_FALSE(integrity_.Compare("b", {Index{2}, 99}, ours));
+  ours.Add({Index{1}, 11});
+  EXPECT_EQ(integrity_.Compare("b", {Index{3}, 99}, ours), Index{1});
+}
+
 }  // namespace
 }  // namespace raftly::testing
