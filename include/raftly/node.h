@@ -23,7 +23,7 @@
 //   Unavailable          the node has stopped, or a read cannot reach the leader
 //   FailedPrecondition   no leader is known, or the request needs the leader and this node is not the leader
 //   Aborted              the leader has changed
-//   ResourceExhausted    too many requests are open, or the disks are full
+//   ResourceExhausted    too many requests are open, the state machine is overloaded, or the disks are full
 //   InvalidArgument      the request is wrong, for example a command of more than 3 MiB
 //   Internal             the function that was passed to Read has thrown an exception
 #pragma once

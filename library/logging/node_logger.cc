@@ -236,6 +236,15 @@ void NodeLogger::On(const ApplyLags& event) {
              {"peer_applied_index", Number(event.peer_applied)}});
 }
 
+void NodeLogger::On(const Overloaded& event) {
+  const auto suppressed_count = rejections_.Allow("overload", now_);
+  if (!suppressed_count) return;
+  log_.Warn("state machine is overloaded: refusing proposals that would wait too long",
+            {{"waiting_entries", std::to_string(event.waiting_entries)},
+             {"us_per_entry", std::to_string(event.entry_time / std::chrono::microseconds(1))},
+             {"not_logged", std::to_string(*suppressed_count)}});
+}
+
 void NodeLogger::On(const ApplyResumed& event) {
   log_.Info("state machine applies entries again", {{"applied_index", Number(event.applied)}});
 }

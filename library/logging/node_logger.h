@@ -50,6 +50,7 @@ class NodeLogger : public NodeObserver {
   void On(const HeldBack& event);
   void On(const ApplyStalled& event);
   void On(const ApplyLags& event);
+  void On(const Overloaded& event);
   void On(const ApplyResumed& event);
   void On(const RepairEvent& event);
   void On(const SnapshotAttempted& event);

@@ -23,6 +23,7 @@
 #include "raft/node/inbox.h"
 #include "raft/node/incoming_calls.h"
 #include "raft/node/memory_budget.h"
+#include "raft/node/overload_guard.h"
 #include "raft/node/published_status.h"
 #include "raft/node/request_limiter.h"
 #include "raft/node/snapshot_driver.h"
@@ -214,8 +215,9 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   absl::Status CheckCapacity(size_t command_bytes) const;
   ProposalCompletion::Callback TrackProposal(size_t bytes, ProposalCompletion::Callback done);
   void Handle(ProposeRequest& item);
-  void ProposeHere(RequestId id, std::string command, Effect effect, uint32_t features);
-  absl::Status CheckUseOfReserve(const std::string& command) const;
+  void ProposeHere(ForwardQueue::Command command);
+  absl::Status CheckAsLeader(const ForwardQueue::Command& command, Time now);
+  absl::Status CheckUseOfReserve(std::string_view command) const;
   std::optional<ReadCompletion> AdmitRead(ReadCompletion::Callback done);
   void Handle(ReadRequest& item);
   void Handle(TransferLeadershipRequest& item);
@@ -319,6 +321,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   PendingRequests pending_;
   ForwardQueue forward_queue_;
   ApplyWatchdog apply_watchdog_;
+  OverloadGuard overload_guard_;
   IncomingCalls incoming_;
   // A state on disk limits the log by the free space, which needs a sample for each snapshot.
   LogSizes log_sizes_{snapshots_->state_is_on_disk() ? config_.snapshots.log_bytes : 0};
@@ -770,6 +773,7 @@ void RaftNode::Impl::Apply(Entries committed, Time now) {
 }
 
 void RaftNode::Impl::WatchStateMachine(Time now) {
+  if (core_->role() == Role::kLeader) overload_guard_.OnProgress(now, applier_->applied(), core_->commit());
   const ApplyWatchdog::Verdict verdict =
       apply_watchdog_.Check(now, applier_->applied(), *core_, snapshot_driver_->waits_for_application());
   for (const NodeEvent& event : verdict.events) observer_.OnEvent(event);
@@ -829,44 +833,52 @@ ProposalCompletion::Callback RaftNode::Impl::TrackProposal(size_t bytes, Proposa
 void RaftNode::Impl::Handle(ProposeRequest& item) {
   if (second_cluster_ && item.type == EntryType::kNormal) return item.done(SecondClusterError());
   const RequestId id = pending_.AddProposal(item.deadline, std::move(item.done));
-  if (item.type == EntryType::kNormal && (CommandsMustWait() || ShouldForward() || !forward_queue_.empty())) {
-    forward_queue_.Push({id, std::move(item.command), item.effect, item.deadline, item.features});
-    return;
-  }
-  if (item.type == EntryType::kNormal) return ProposeHere(id, std::move(item.command), item.effect, item.features);
-  StepCore(Now(), Proposed{id, std::move(item.command), item.effect == Effect::kShrinksState, item.type});
+  if (item.type != EntryType::kNormal)
+    return StepCore(Now(), Proposed{id, std::move(item.command), item.effect == Effect::kShrinksState, item.type});
+  ForwardQueue::Command command{id, std::move(item.command), item.effect, item.deadline, item.features};
+  if (CommandsMustWait() || ShouldForward() || !forward_queue_.empty()) return forward_queue_.Push(std::move(command));
+  ProposeHere(std::move(command));
 }
 
-void RaftNode::Impl::ProposeHere(RequestId id, std::string command, Effect effect, uint32_t features) {
+void RaftNode::Impl::ProposeHere(ForwardQueue::Command command) {
+  const Time now = Now();
+  if (core_->role() == Role::kLeader) {
+    if (absl::Status status = CheckAsLeader(command, now); !status.ok())
+      return pending_.Complete(command.id, std::move(status));
+  }
+  StepCore(now, Proposed{command.id, std::move(command.data), command.effect == Effect::kShrinksState});
+}
+
+absl::Status RaftNode::Impl::CheckAsLeader(const ForwardQueue::Command& command, Time now) {
+  const std::string_view data = command.data;
   // The snapshot that replaces a lost file may need the space that a deletion frees.
-  if (core_->role() == Role::kLeader && integrity_.WaitsForLostFile(*core_) &&
-      !(effect == Effect::kShrinksState && applier_->FreesSpace(command))) {
+  if (integrity_.WaitsForLostFile(*core_) && !(command.effect == Effect::kShrinksState && applier_->FreesSpace(data))) {
     // The first transfer may have failed, or this node may have been elected again.
     GiveUpLeadership();
-    return pending_.Complete(id, FileLostError());
+    return FileLostError();
   }
-  if (core_->role() == Role::kLeader && features != 0) {
-    if (absl::Status status = membership_.CheckFeatures(features, *core_, Now()); !status.ok())
-      return pending_.Complete(id, std::move(status));
+  if (command.features != 0) {
+    if (absl::Status status = membership_.CheckFeatures(command.features, *core_, now); !status.ok()) return status;
   }
-  if (core_->role() == Role::kLeader && effect == Effect::kGrowsState) {
-    // Check that the new command fits in memory, together with all commands that are not applied yet. Take their size
-    // from the log, because not all of them have an open client request here. For example, a request may have timed
-    // out, or an earlier leader may have received it.
-    const size_t unapplied = std::max<size_t>(core_->uncommitted_bytes(), log_sizes_.BytesAfter(applier_->applied()));
-    const size_t pending = std::max(limiter_.proposal_bytes(), unapplied + command.size());
-    absl::Status fits = memory_budget_.Check(core_->configuration(), applier_->memory_bytes(), command.size(), pending);
-    if (!fits.ok()) return pending_.Complete(id, std::move(fits));
+  const uint64_t waiting = core_->log().last().index - applier_->applied();
+  const Duration backlog = static_cast<int64_t>(waiting) * applier_->entry_time();
+  if (!applier_->is_quick() && !overload_guard_.Admit(now, command.deadline - now, backlog)) {
+    observer_.OnEvent(Overloaded{waiting, applier_->entry_time()});
+    return OverloadedError();
   }
-  if (core_->role() == Role::kLeader && effect == Effect::kShrinksState) {
-    if (absl::Status status = CheckUseOfReserve(command); !status.ok()) return pending_.Complete(id, std::move(status));
-  }
-  StepCore(Now(), Proposed{id, std::move(command), effect == Effect::kShrinksState});
+  if (command.effect == Effect::kShrinksState) return CheckUseOfReserve(data);
+  if (command.effect != Effect::kGrowsState) return absl::OkStatus();
+  // Check that the new command fits in memory, together with all commands that are not applied yet. Take their size
+  // from the log, because not all of them have an open client request here. For example, a request may have timed out,
+  // or an earlier leader may have received it.
+  const size_t unapplied = std::max<size_t>(core_->uncommitted_bytes(), log_sizes_.BytesAfter(applier_->applied()));
+  const size_t pending = std::max(limiter_.proposal_bytes(), unapplied + data.size());
+  return memory_budget_.Check(core_->configuration(), applier_->memory_bytes(), data.size(), pending);
 }
 
 // Keeps the reserved disk space for commands that really delete something. Their number is limited by the size of the
 // state, whereas a command that deletes nothing can be repeated forever.
-absl::Status RaftNode::Impl::CheckUseOfReserve(const std::string& command) const {
+absl::Status RaftNode::Impl::CheckUseOfReserve(std::string_view command) const {
   if (core_->LeadsWithSpace(DiskSpace::kAvailable) || !core_->LeadsWithSpace(DiskSpace::kReserve))
     return absl::OkStatus();  // the core accepts all commands, or none
   // Until a new leader has applied an entry of its own term, its state may lack the data that the command deletes.
@@ -947,11 +959,8 @@ void RaftNode::Impl::ProposeForwarded(ForwardRequest request, ReplyFn reply) {
     }
     const RequestId id = pending_.AddProposal(deadline, std::move(done));
     const Effect effect = command.frees_space ? Effect::kShrinksState : Effect::kGrowsState;
-    if (CommandsMustWait()) {
-      forward_queue_.Push({id, std::move(command.data), effect, deadline, command.features});
-    } else {
-      ProposeHere(id, std::move(command.data), effect, command.features);
-    }
+    ForwardQueue::Command own{id, std::move(command.data), effect, deadline, command.features};
+    CommandsMustWait() ? forward_queue_.Push(std::move(own)) : ProposeHere(std::move(own));
   }
 }
 
@@ -977,8 +986,7 @@ void RaftNode::Impl::ForwardCommands(Time now) {
   }
   // Forwarding is disabled, or there is no other leader to forward to. Propose the queued commands on this node, which
   // rejects them unless it is the leader.
-  for (ForwardQueue::Command& command : forward_queue_.TakeAll())
-    ProposeHere(command.id, std::move(command.data), command.effect, command.features);
+  for (ForwardQueue::Command& command : forward_queue_.TakeAll()) ProposeHere(std::move(command));
 }
 
 void RaftNode::Impl::ForwardBatch(ForwardQueue::Batch batch, Time now) {

@@ -1,5 +1,7 @@
 #include "raft/state/applier.h"
 
+#include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -36,11 +38,21 @@ void Applier::Apply(std::vector<CommittedEntry> entries, Time committed_at) {
 
 void Applier::ApplyAll(std::vector<CommittedEntry>& entries, Time committed_at) {
   if (stopped_) entries.clear();  // destroying an entry fails the requests that wait for it, with StoppingError
+  const Time begin = environment_.loop.Now();
   const absl::Status status = is_on_disk_ ? ApplyTogether(entries) : ApplyOneByOne(entries);
   if (!status.ok()) Fail(status);
-  observer_.OnEvent(BatchApplied{entries.size(), environment_.loop.Now() - committed_at});
+  const Time end = environment_.loop.Now();
+  if (!entries.empty()) RecordEntryTime((end - begin) / std::ssize(entries));
+  observer_.OnEvent(BatchApplied{entries.size(), end - committed_at});
   --queued_batches_;
   PostNotification();
+}
+
+// Takes the median, because one batch may contain a pause, or only an entry of Raft itself.
+void Applier::RecordEntryTime(Duration time) {
+  std::array sorted = entry_times_ = {entry_times_[1], entry_times_[2], time};
+  std::ranges::sort(sorted);
+  entry_time_ = sorted[1];
 }
 
 // A state in memory can be compared with that of other nodes after every entry.

@@ -4,6 +4,7 @@
 // another thread.
 #pragma once
 
+#include <array>
 #include <atomic>
 #include <functional>
 #include <memory>
@@ -62,12 +63,16 @@ class Applier : public std::enable_shared_from_this<Applier> {
 
   // Returns the index of the last applied entry. May be called from any thread.
   Index applied() const { return Index{applied_.load(std::memory_order_acquire)}; }
+  // Returns how long the state machine has recently needed for one entry. May be called from any thread.
+  Duration entry_time() const { return entry_time_; }
+  bool is_quick() const { return is_quick_; }
   const DigestHistory& digests() const { return digests_; }
   // Whether the digests cover the results of recent commands, because the state machine has no digest of its state.
   bool compares_results() const { return compares_results_; }
 
  private:
   void ApplyAll(std::vector<CommittedEntry>& entries, Time committed_at);
+  void RecordEntryTime(Duration time);
   absl::Status ApplyOneByOne(std::span<CommittedEntry> entries);
   absl::Status SkipStoredEntries(std::span<CommittedEntry>& entries);
   absl::Status ApplyTogether(std::span<CommittedEntry> entries);
@@ -91,6 +96,8 @@ class Applier : public std::enable_shared_from_this<Applier> {
   std::atomic<uint64_t> applied_{0};
   ResultDigest results_;  // used only on the executor that applies entries
   DigestHistory digests_;
+  std::array<Duration, 3> entry_times_{};  // of the last batches; used only on the executor that applies entries
+  std::atomic<Duration> entry_time_{};
   std::atomic<size_t> queued_batches_{0};
   Mutex mutex_;
   Task on_batch_applied_ ABSL_GUARDED_BY(mutex_);

@@ -69,6 +69,10 @@ absl::Status UnsupportedError(const NodeId& node) {
 
 absl::Status QueueFullError() { return absl::ResourceExhaustedError("too many open requests; try again later"); }
 
+absl::Status OverloadedError() {
+  return absl::ResourceExhaustedError("the state machine is overloaded; try again later");
+}
+
 absl::Status DiskFullError(const std::string& message) {
   return Marked(absl::ResourceExhaustedError(message), kDiskFullPayload);
 }

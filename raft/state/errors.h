@@ -30,6 +30,7 @@ absl::Status NotLeaderError(const NodeId& leader_hint);
 absl::Status OverwrittenError(LogPosition ours, Term theirs);
 absl::Status TooLargeError(size_t bytes, size_t limit);
 absl::Status QueueFullError();
+absl::Status OverloadedError();
 absl::Status ChangeInProgressError();
 absl::Status OtherTransferInProgressError();
 absl::Status NotAVoterError();

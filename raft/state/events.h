@@ -90,6 +90,11 @@ struct ApplyLags {
   NodeId peer;
   Index peer_applied;
 };
+// The leader has refused a proposal, because the state machine could not reach it in time.
+struct Overloaded {
+  uint64_t waiting_entries = 0;
+  Duration entry_time{};  // see Applier::entry_time
+};
 // The state machine neither stalls nor lags any more.
 struct ApplyResumed {
   Index applied;
@@ -185,7 +190,7 @@ struct FatalError {
 using NodeEvent =
     std::variant<RaftEvent, CallFailed, RequestMisdirected, ClusterIdLearned, IdentityRebuilt, OldCopyFound,
                  DirectoryLost, HeldBack, LogSynced, BatchApplied, ProposalCompleted, ApplyStalled, ApplyLags,
-                 ApplyResumed, SnapshotAttempted, StreamFailed, ApplyPaused, StateLoaded, SnapshotRejected,
+                 Overloaded, ApplyResumed, SnapshotAttempted, StreamFailed, ApplyPaused, StateLoaded, SnapshotRejected,
                  SnapshotDamaged, StateOutdated, RepairEvent, Corruption, StatesDiffer, ScrubCompleted, FatalError>;
 
 }  // namespace raftly

@@ -165,7 +165,7 @@ Code RetryWith(const std::vector<Code>& codes) {
     if (code == Code::kOk) return "result";
     return absl::Status(code, "planted");
   };
-  return sql::Retry(propose).status().code();
+  return sql::Retry(propose, /*first_pause=*/{}).status().code();
 }
 
 TEST(SqlRetry, OutlastsSeveralTemporaryErrors) {

@@ -18,3 +18,4 @@ raftly_test(node_parts_test
   LIBS raftly_repair absl::strings)
 
 raftly_test(adapter_test SOURCES adapter_test.cc LIBS raftly_machine raftly_sim_env)
+raftly_test(overload_test SOURCES overload_test.cc LIBS raftly_transport raftly_node raftly_sim_env)

@@ -86,8 +86,10 @@ constexpr std::string_view kProtocolWord =
 
 const std::vector<Ban>& Bans() {
   static const std::vector<Ban> bans = {
-      {"", R"(sleep_for|sleep_until|usleep|nanosleep|SleepFor)",
-       "do not sleep; wait for an event or a timer of the event loop"},
+      {"",
+       R"(sleep_for|sleep_until|usleep|nanosleep|SleepFor)",
+       "do not sleep; wait for an event or a timer of the event loop",
+       {"examples/sqlite/retry"}},
       {"",
        R"((steady_clock|system_clock|high_resolution_clock)::now|SteadyNow|WallClockMs)",
        "code that also runs in virtual time must get the time from its event loop",

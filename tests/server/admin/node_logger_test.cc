@@ -50,6 +50,7 @@ class NodeLoggerTest : public testing::Test {
     return pipe_.Lines();
   }
   void Recovers(const Wal::OpenResult& opened) { logger_.OnRecovered(opened, {}); }
+  void Refuses(const Overloaded& event) { logger_.OnEvent(event); }
   void After(Duration duration) { now_ += duration; }
   void Happens(const CoreEvent& event) { logger_.OnEvent(RaftEvent{now_, event}); }
   void CallFails(const NodeId& peer, const absl::Status& why) {
@@ -223,6 +224,14 @@ TEST_F(NodeLoggerTest, FollowerOnALossyLinkDoesNotLogEachLossOfItsLeader) {
   EXPECT_THAT(Lines(), testing::AllOf(SizeIs(12), testing::Contains(HasSubstr("keeps losing its leader"))));
   Leads(11s, true);
   EXPECT_THAT(Lines(), ElementsAre(HasSubstr("leader has stopped changing")));
+}
+
+TEST_F(NodeLoggerTest, OverloadIsLoggedOncePerMinute) {
+  for (int second = 0; second < 100; ++second, After(1s)) {
+    Happens(CommitAdvanced{});
+    Refuses({1300, 2ms});
+  }
+  EXPECT_THAT(Lines(), ElementsAre(HasSubstr("waiting_entries=1300 us_per_entry=2000"), HasSubstr("overloaded")));
 }
 
 }  // namespace
