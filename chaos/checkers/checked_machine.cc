@@ -24,6 +24,7 @@ class CheckedMachine::Exporter : public StateExporter {
 
   bool Read(size_t bytes, std::string& out) override {
     if (inner_ == nullptr) return false;
+    if (calls_ == 0 && reads_ == 0) owner_.before_call_(Call::kFirstExport);
     if (owner_.stretches_snapshots_ && reads_ < kDelayedReads && ++calls_ % (kEmptyParts + 1) != 0) return true;
     if (++reads_ <= kMaxReads) return inner_->Read(bytes, out);
     owner_.report_violation_({.kind = Violation::kEndlessSnapshot, .number = kMaxReads});

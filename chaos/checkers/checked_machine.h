@@ -26,7 +26,7 @@ class CheckedMachine : public RawStateMachine {
   // `action` runs whenever a snapshot is about to replace the state.
   void BeforeLoad(std::function<void()> action) { before_load_ = std::move(action); }
   // `hook` runs before each of these calls. If it returns true for kSave, that export fails.
-  enum class Call { kSync, kSave, kLoad };
+  enum class Call { kSync, kSave, kFirstExport, kLoad };
   void BeforeCall(std::function<bool(Call)> hook) { before_call_ = std::move(hook); }
 
   // Opens the state machine's files. While `may_crash` returns true, a crash may interrupt Apply, Sync and Load.

@@ -129,8 +129,10 @@ class StreamRun : private SimObserver {
     SimCluster::CallFault fault;
     if (call == CheckedMachine::Call::kLoad) {
       fault.delay = plan_.load_time;
+    } else if (call == CheckedMachine::Call::kFirstExport) {
+      if (plan_.saves_lazily) fault.delay = plan_.save_time;
     } else if (call == CheckedMachine::Call::kSave) {
-      fault = {plan_.save_time, ++result_.saves <= plan_.failed_saves && node == leader_};
+      fault = {plan_.saves_lazily ? 0s : plan_.save_time, ++result_.saves <= plan_.failed_saves && node == leader_};
       sync_is_postponed_ |= node == leader_;
     } else if (node == leader_) {
       if (std::exchange(sync_is_postponed_, false)) {
@@ -271,6 +273,7 @@ StreamPlan StreamPlanOf(uint64_t seed) {
   }
   if (random.Chance(400)) plan.save_time = random.Between(1s, 30s);
   if (random.Chance(300)) plan.sync_time = random.Between(1s, 15s);
+  plan.saves_lazily = random.Chance(300);
   return plan;
 }
 
@@ -278,9 +281,10 @@ std::string ToString(const StreamPlan& plan) {
   constexpr std::array kReaders = {"no other reader", "a slow learner", "a hung learner",
                                    "a full learner",  "a slow backup",  "a hung backup"};
   return absl::StrCat(kReaders[static_cast<size_t>(plan.reader)], ", ", plan.voter_is_empty ? "an empty" : "a late",
-                      " voter after ", plan.voter_returns_after / 1s, " s, Save in ", plan.save_time / 1s,
-                      " s, Sync in ", plan.sync_time / 1s, " s, Load in ", plan.load_time / 1s, " s, ",
-                      plan.failed_saves, " failed calls of Save",
+                      " voter after ", plan.voter_returns_after / 1s,
+                      plan.saves_lazily ? " s, first export in " : " s, Save in ", plan.save_time / 1s, " s, Sync in ",
+                      plan.sync_time / 1s, " s, Load in ", plan.load_time / 1s, " s, ", plan.failed_saves,
+                      " failed calls of Save",
                       plan.leader_space > 0 ? absl::StrCat(", and ", plan.leader_space, " bytes on the leader") : "");
 }
 

@@ -28,7 +28,8 @@ struct StreamPlan {
   bool clients_write = true;
 
   Duration save_time{};
-  Duration sync_time{};  // of the first Sync after a Save
+  bool saves_lazily = false;  // the first call of the exporter takes `save_time`, instead of Save
+  Duration sync_time{};       // of the first Sync after a Save
   Duration load_time{};
   int failed_saves = 0;  // on the first leader
 

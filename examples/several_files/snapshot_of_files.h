@@ -1,4 +1,5 @@
 // Save and Load for a DiskStateMachine whose state consists of several files. docs/library.md explains the pattern.
+// It covers no folders: they are neither exported nor deleted.
 //
 // A snapshot is one file after the other. Each is followed by a line break, its size and its name, such as "\n5 index".
 // So Load can unpack the last file first and shorten the snapshot, and needs no room for a second copy of the state.

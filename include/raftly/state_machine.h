@@ -76,7 +76,7 @@ class Storage {
 
   // Returns the path of the directory that holds the files. It is empty in the simulator.
   virtual std::string directory() const = 0;
-  // Returns the names of all files, sorted. Names that begin with "raftly-" belong to the node, and are left out.
+  // Returns the names of all files, sorted. Leaves out folders, and the node's own files, which begin with "raftly-".
   virtual absl::StatusOr<std::vector<std::string>> List() = 0;
   // Returns the size of a file in bytes.
   virtual absl::StatusOr<uint64_t> Size(const std::string& name) = 0;
@@ -136,7 +136,9 @@ class DiskStateMachine : public StateMachine {
   // Makes all applied batches durable. The node then deletes their part of the log.
   virtual absl::Status Sync() = 0;
   // Begins a snapshot of the current state, including the records (§7). Apply continues between the calls of the
-  // exporter, which must still export the state as it is now.
+  // exporter, which must still export the state as it is now. Slow work, such as a checkpoint, belongs in Save. A
+  // leader may spend two minutes there and in the first call of the exporter, but transfers leadership if later calls
+  // take 5 s.
   //
   // The node calls Sync just before. It destroys the exporter before it calls Sync, Save or Load again.
   //

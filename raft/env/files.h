@@ -61,6 +61,7 @@ class FileLock {
 struct FileInfo {
   uint64_t size = 0;
   int64_t changed_ns = 0;  // when the file or its attributes last changed, as Unix time
+  bool is_directory = false;
 
   bool operator==(const FileInfo&) const = default;
 };

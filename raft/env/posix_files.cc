@@ -307,7 +307,7 @@ class PosixFileSystem : public FileSystem {
     struct stat info {};
     if (stat(path.c_str(), &info) != 0) return ErrorAt(path, "stat");
     if (!MayAccess(path, R_OK)) return ErrorAt(path, "access");
-    return FileInfo{static_cast<uint64_t>(info.st_size), os::ChangedAtNs(info)};
+    return FileInfo{static_cast<uint64_t>(info.st_size), os::ChangedAtNs(info), S_ISDIR(info.st_mode)};
   }
 
   absl::StatusOr<SpaceInfo> Space(const std::string& path) override {

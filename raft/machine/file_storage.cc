@@ -18,7 +18,10 @@ class FileStorage : public Storage {
 
   absl::StatusOr<std::vector<std::string>> List() override {
     absl::StatusOr<std::vector<std::string>> names = files_->List(directory_);
-    if (names.ok()) std::erase_if(*names, [](const std::string& name) { return name.starts_with("raftly-"); });
+    if (!names.ok()) return names;
+    std::erase_if(*names, [&](const std::string& name) {
+      return name.starts_with("raftly-") || files_->Stat(PathOf(name)).value_or(FileInfo{}).is_directory;
+    });
     return names;
   }
 

@@ -53,8 +53,8 @@ class SnapshotDriver : public std::enable_shared_from_this<SnapshotDriver> {
   // Fails all waiting requests.
   void Stop();
 
-  // Whether the application is in a call that an export has caused: its Sync and Save, or the Sync that it has
-  // postponed.
+  // Whether the application is in a call that an export has caused: its Sync, its Save, the first call of its
+  // exporter, or the Sync that it has postponed.
   bool waits_for_application() const { return waits_for_application_; }
 
   // See the functions of the same names in RaftNode.

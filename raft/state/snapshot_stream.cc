@@ -1,11 +1,11 @@
 #include "raft/state/snapshot_stream.h"
 
 #include <algorithm>
+#include <atomic>
 #include <chrono>
+#include <optional>
 #include <utility>
 
-#include <atomic>
-#include <optional>
 #include "raft/state/errors.h"
 #include "raft/state/stream_rules.h"
 
@@ -41,7 +41,8 @@ class SnapshotStream::Export : public std::enable_shared_from_this<Export> {
     if (disk) device_ = disk->device;
     encoder_.Header(header_, buffer_);
     CheckLimitsLater();
-    return absl::OkStatus();
+    // An exporter may prepare its work in its first call, so that call counts as a part of Save.
+    return EncodeSlice();
   }
 
   absl::StatusOr<Chunk> Read(uint64_t offset, uint64_t bytes, uint64_t keep_from) {

@@ -258,6 +258,10 @@ TEST(Streams, SlowSaveAndSyncCauseNoElection) {
   EXPECT_EQ(Survives({.save_time = 30s, .sync_time = 10s, .load_time = 20s}).saves, 1);
 }
 
+TEST(Streams, SlowFirstCallOfTheExporterCausesNoElection) {
+  EXPECT_EQ(Survives({.save_time = 15s, .saves_lazily = true}).saves, 1);
+}
+
 TEST(Streams, EndIfNobodyReadsThem) {
   EXPECT_THAT(Survives({.reader = Reader::kHungBackup, .voter_returns_after = 40s}).trace,
               Contains(HasSubstr("nobody has read")));

@@ -152,6 +152,7 @@ TEST_F(SqlMachineTest, CheckingCommandOnlyReads) {
 TEST_F(SqlMachineTest, StorageListsTheFilesOfTheApplicationOnly) {
   ASSERT_EQ(storage_->Write("raftly-incoming", 0, "x"), absl::OkStatus());
   ASSERT_EQ(storage_->Write("a", 0, "x"), absl::OkStatus());
+  std::filesystem::create_directory(directory_ + "/checkpoint");
   EXPECT_THAT(storage_->List().value(), ElementsAre("a", "db", "db-wal"));
 }
 
