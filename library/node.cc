@@ -203,7 +203,7 @@ class RunningNode final : public Node, private NodeObserver {
   }
 
   void BeginProposal(std::string command, const ProposeOptions& options, Callback<Text> done);
-  void TryProposal(const Handle<Text>& request, std::string entry, bool has_envelope);
+  void TryProposal(const Handle<Text>& request, const Bytes& entry, bool has_envelope);
   Batching BatchingOfThisThread();
   bool KnowsRecentCommit() const;
   std::string RequestIdOfNow() const;
@@ -432,22 +432,20 @@ void RunningNode::BeginProposal(std::string command, const ProposeOptions& optio
   const Envelope envelope{command, options.request_id, options_.remembered_requests, options.only_in_term};
   const bool has_envelope = NeedsEnvelope(envelope);
   TryProposal(requests_.Begin(options.timeout, std::move(done), Access::kWrite),
-              has_envelope ? EncodeEnvelope(envelope) : std::move(command), has_envelope);
+              Bytes(has_envelope ? EncodeEnvelope(envelope) : std::move(command)), has_envelope);
 }
 
-void RunningNode::TryProposal(const Handle<Text>& request, std::string entry, bool has_envelope) {
+void RunningNode::TryProposal(const Handle<Text>& request, const Bytes& entry, bool has_envelope) {
   if (request->is_refused) return;
-  auto on_result = [this, request, copy = entry, has_envelope](absl::StatusOr<Applied> applied) mutable {
+  auto on_result = [this, request, entry, has_envelope](absl::StatusOr<Applied> applied) {
     if (applied.ok()) {
       std::string& response = applied->result;
       return requests_.Finish(request, has_envelope ? DecodeResponse(std::move(response)) : Text(std::move(response)));
     }
     RetryOrFail(request, applied.status(), LacksLeader(applied.status()),
-                [this, request, copy = std::move(copy), has_envelope]() mutable {
-                  TryProposal(request, std::move(copy), has_envelope);
-                });
+                [this, request, entry, has_envelope] { TryProposal(request, entry, has_envelope); });
   };
-  raft_->Propose(std::move(entry), request->deadline(), std::move(on_result), BatchingOfThisThread());
+  raft_->Propose(entry, request->deadline(), std::move(on_result), BatchingOfThisThread());
 }
 
 // Results arrive in batches. The proposals that their callbacks make form one batch too. If a callback is slow, the

@@ -30,7 +30,7 @@ int main() {
     ProcessOutputs(core, now);
   }
 
-  core.Step(now, raftly::Proposed{.id = {1}, .data = "x=1"});
-  core.Step(now, raftly::Proposed{.id = {2}, .data = "y=2"});
+  core.Step(now, raftly::Proposed{.id = {1}, .data = raftly::Bytes("x=1")});
+  core.Step(now, raftly::Proposed{.id = {2}, .data = raftly::Bytes("y=2")});
   ProcessOutputs(core, now);
 }

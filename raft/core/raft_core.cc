@@ -223,8 +223,7 @@ void RaftCore::On(Proposed& input) {
                   leadership_.uncommitted_bytes + input.data.size() > config_.limits.uncommitted_bytes)) {
     return reject(RejectReason::kTooMuchUncommitted);
   }
-  Entry entry{
-      .index = log().last().index + 1, .term = term(), .type = input.type, .data = Bytes(std::move(input.data))};
+  Entry entry{.index = log().last().index + 1, .term = term(), .type = input.type, .data = std::move(input.data)};
   if (const auto why = CheckMembershipChange(entry)) return reject(*why);
   leadership_.uncommitted_bytes += entry.data.size();
   AppendAsLeader(std::move(entry));

@@ -36,7 +36,7 @@ std::optional<ForwardQueue::Batch> ForwardQueue::TakeBatch(Term term) {
     if (!batch.ids.empty() && bytes > kMaxBatchBytes) break;
     batch.latest_deadline = std::max(batch.latest_deadline, next.deadline);
     batch.ids.push_back(next.id);
-    batch.commands.push_back({std::move(next.data), next.effect == Effect::kShrinksState, next.features});
+    batch.commands.push_back({std::string(next.data.view()), next.effect == Effect::kShrinksState, next.features});
   }
   ++batches_in_flight_;
   return batch;

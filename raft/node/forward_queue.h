@@ -3,7 +3,6 @@
 
 #include <deque>
 #include <optional>
-#include <string>
 #include <utility>
 #include <vector>
 
@@ -22,7 +21,7 @@ class ForwardQueue {
 
   struct Command {
     RequestId id;
-    std::string data;
+    Bytes data;
     Effect effect = Effect::kGrowsState;
     Time deadline;
     uint32_t features = 0;

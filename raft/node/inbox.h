@@ -46,10 +46,11 @@ class Inbox {
     MutexLock lock(mutex_);
     return !items_.empty() && !std::exchange(wake_pending_, true);
   }
-  std::vector<Item> TakeAll() {
+  // The inbox goes on with the memory of `spare`, which must be empty.
+  std::vector<Item> TakeAll(std::vector<Item> spare = {}) {
     MutexLock lock(mutex_);
     wake_pending_ = false;
-    return std::exchange(items_, {});
+    return std::exchange(items_, std::move(spare));
   }
 
  private:

@@ -110,7 +110,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   void Stop(absl::AnyInvocable<void()> stopped);
   void Abandon();
   void Abort(absl::Status why);
-  void Propose(std::string command, Time deadline, ProposalCompletion::Callback done, Batching batching, Effect effect,
+  void Propose(Bytes command, Time deadline, ProposalCompletion::Callback done, Batching batching, Effect effect,
                uint32_t features);
   void Read(Time deadline, ReadCompletion::Callback done, Batching batching);
   void ChangeMembers(RaftNode::MembersChange change, Time deadline, ProposalCompletion::Callback done) {
@@ -143,7 +143,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
     absl::StatusOr<Reply> reply;
   };
   struct ProposeRequest {
-    std::string command;
+    Bytes command;
     Effect effect;
     Time deadline;
     ProposalCompletion done;
@@ -303,6 +303,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   std::atomic<bool> second_cluster_{false};  // see FounderGuard
 
   // After startup, the following fields are used only on the node's event loop.
+  std::vector<Item> spare_items_;  // empty; keeps its memory for the inbox
   NodeIdentity identity_;
   MemberTable member_table_{config_.first_members};
   PeerVerifier verifier_;
@@ -614,11 +615,13 @@ void RaftNode::Impl::PostDrain() {
 // The node's timer also calls Drain(), instead of only checking deadlines. Otherwise a request could time out although
 // its result is already in the queue.
 void RaftNode::Impl::Drain() {
-  std::vector<Item> items = inbox_.TakeAll();
+  std::vector<Item> items = inbox_.TakeAll(std::move(spare_items_));
   for (Item& item : items) {
     std::visit([this](auto& what) { Handle(what); }, item);
   }
   ProcessOutput();
+  items.clear();
+  spare_items_ = std::move(items);
 }
 
 void RaftNode::Impl::StepCore(Time now, Input input) {
@@ -799,7 +802,7 @@ void RaftNode::Impl::OnTimer(Time armed_for) {
 
 // ---- Clients --------------------------------------------------------------------------------------------------------
 
-void RaftNode::Impl::Propose(std::string command, Time deadline, ProposalCompletion::Callback done, Batching batching,
+void RaftNode::Impl::Propose(Bytes command, Time deadline, ProposalCompletion::Callback done, Batching batching,
                              Effect effect, uint32_t features) {
   const size_t bytes = command.size();
   ProposalCompletion completion(TrackProposal(bytes, std::move(done)));
@@ -850,7 +853,7 @@ void RaftNode::Impl::ProposeHere(ForwardQueue::Command command) {
 }
 
 absl::Status RaftNode::Impl::CheckAsLeader(const ForwardQueue::Command& command, Time now) {
-  const std::string_view data = command.data;
+  const std::string_view data = command.data.view();
   // The snapshot that replaces a lost file may need the space that a deletion frees.
   if (integrity_.WaitsForLostFile(*core_) && !(command.effect == Effect::kShrinksState && applier_->FreesSpace(data))) {
     // The first transfer may have failed, or this node may have been elected again.
@@ -867,7 +870,6 @@ absl::Status RaftNode::Impl::CheckAsLeader(const ForwardQueue::Command& command,
     return OverloadedError();
   }
   if (command.effect == Effect::kShrinksState) return CheckUseOfReserve(data);
-  if (command.effect != Effect::kGrowsState) return absl::OkStatus();
   // Check that the new command fits in memory, together with all commands that are not applied yet. Take their size
   // from the log, because not all of them have an open client request here. For example, a request may have timed out,
   // or an earlier leader may have received it.
@@ -959,7 +961,7 @@ void RaftNode::Impl::ProposeForwarded(ForwardRequest request, ReplyFn reply) {
     }
     const RequestId id = pending_.AddProposal(deadline, std::move(done));
     const Effect effect = command.frees_space ? Effect::kShrinksState : Effect::kGrowsState;
-    ForwardQueue::Command own{id, std::move(command.data), effect, deadline, command.features};
+    ForwardQueue::Command own{id, Bytes(std::move(command.data)), effect, deadline, command.features};
     CommandsMustWait() ? forward_queue_.Push(std::move(own)) : ProposeHere(std::move(own));
   }
 }
@@ -1353,7 +1355,7 @@ void RaftNode::Impl::AdvanceMembershipChange() {
 
 RaftNode::Impl::ProposeRequest RaftNode::Impl::RequestFor(MembershipDriver::Proposal proposal, Effect effect,
                                                           ProposalCompletion done) {
-  return {std::move(proposal.command), effect, proposal.deadline, std::move(done), EntryType::kConfig};
+  return {Bytes(std::move(proposal.command)), effect, proposal.deadline, std::move(done), EntryType::kConfig};
 }
 
 // ---- Snapshots ------------------------------------------------------------------------------------------------------
@@ -1589,7 +1591,7 @@ void RaftNode::Stop() {
   impl_->Stop([&stopped] { stopped.set_value(); });
   stopped.get_future().wait();
 }
-void RaftNode::Propose(std::string command, Time deadline, absl::AnyInvocable<void(absl::StatusOr<Applied>)> done,
+void RaftNode::Propose(Bytes command, Time deadline, absl::AnyInvocable<void(absl::StatusOr<Applied>)> done,
                        Batching batching, Effect effect, uint32_t features) {
   impl_->Propose(std::move(command), deadline, std::move(done), batching, effect, features);
 }

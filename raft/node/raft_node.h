@@ -86,8 +86,12 @@ class RaftNode {
   //
   // `features` is a bit mask of the optional features that the command uses (see CoreConfig::features). If any cluster
   // member does not support them all, the proposal fails with Unimplemented.
-  void Propose(std::string command, Time deadline, absl::AnyInvocable<void(absl::StatusOr<Applied>)> done,
+  void Propose(Bytes command, Time deadline, absl::AnyInvocable<void(absl::StatusOr<Applied>)> done,
                Batching batching = Batching::kImmediate, Effect effect = Effect::kGrowsState, uint32_t features = 0);
+  void Propose(std::string command, Time deadline, absl::AnyInvocable<void(absl::StatusOr<Applied>)> done,
+               Batching batching = Batching::kImmediate, Effect effect = Effect::kGrowsState, uint32_t features = 0) {
+    Propose(Bytes(std::move(command)), deadline, std::move(done), batching, effect, features);
+  }
   // Waits until this node can serve a linearizable read (thesis §6.4). When `done` receives OK, the state machine
   // contains every write that was acknowledged before this call. The state machine needs its own lock, because the node
   // may apply further entries while `done` reads the state.

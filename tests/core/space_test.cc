@@ -29,7 +29,7 @@ DrivenNode LeaderOver(DiskSpace b, DiskSpace c) {
 std::optional<Reply> AcceptWith(DiskSpace space) { return AppendReply{.term = {1}, .success = true, .space = space}; }
 std::string OutcomeText(const DrivenNode& node) { return Text(node.outcomes.back()); }
 bool Rejects(DrivenNode& node, bool frees_space) {
-  node.Step(Proposed{RequestId{77}, "x", frees_space});
+  node.Step(Proposed{RequestId{77}, Bytes("x"), frees_space});
   const auto* rejected = std::get_if<Rejected>(&node.outcomes.back());
   return rejected != nullptr && rejected->why == RejectReason::kNoSpace;
 }

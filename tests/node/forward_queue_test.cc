@@ -11,9 +11,9 @@ using RequestIds = std::vector<RequestId>;
 
 TEST(ForwardQueue, SmallCommandsShareABatchAndAnOversizedOneIsSentAlone) {
   ForwardQueue queue;
-  queue.Push({.id = {1}, .data = "a", .deadline = Time(2s)});
-  queue.Push({.id = {2}, .data = "b", .deadline = Time(1s)});
-  queue.Push({.id = {3}, .data = std::string(ForwardQueue::kMaxBatchBytes + 1, 'c'), .deadline = Time(3s)});
+  queue.Push({.id = {1}, .data = Bytes("a"), .deadline = Time(2s)});
+  queue.Push({.id = {2}, .data = Bytes("b"), .deadline = Time(1s)});
+  queue.Push({.id = {3}, .data = Bytes(std::string(ForwardQueue::kMaxBatchBytes + 1, 'c')), .deadline = Time(3s)});
   const ForwardQueue::Batch first = queue.TakeBatch(Term{1}).value();
   EXPECT_EQ(first.ids, (RequestIds{{1}, {2}}));
   EXPECT_EQ(first.latest_deadline, Time(2s));

@@ -35,7 +35,7 @@ struct WriteDone {
 };
 struct Proposed {
   RequestId id;
-  std::string data;
+  Bytes data;
   // Whether the command deletes data. Some disk space is reserved for such commands, so they still work on a full disk.
   bool frees_space = false;
   EntryType type = EntryType::kNormal;

@@ -1,6 +1,6 @@
 // The Raft protocol as a deterministic state machine. It uses no threads, clocks, files, sockets or logging.
 //
-//   core.Step(now, Proposed{id, "x=1"});
+//   core.Step(now, Proposed{id, Bytes("x=1")});
 //   core.Step(now, CallDone{call, reply});
 //   Output output = core.TakeOutput();      // the combined output of both steps
 //

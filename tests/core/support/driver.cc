@@ -130,12 +130,12 @@ void DrivenNode::TimeOut() {
 void DrivenNode::AdvanceClock(Duration duration) { now_ += duration; }
 
 RequestId DrivenNode::Propose(std::string data) {
-  Step(Proposed{RequestId{++last_request_}, std::move(data)});
+  Step(Proposed{RequestId{++last_request_}, Bytes(std::move(data))});
   return {last_request_};
 }
 
 RequestId DrivenNode::ProposeMembers(std::string_view members) {
-  Step(Proposed{.id = RequestId{++last_request_}, .data = std::string(members), .type = EntryType::kConfig});
+  Step(Proposed{.id = RequestId{++last_request_}, .data = Bytes(std::string(members)), .type = EntryType::kConfig});
   return {last_request_};
 }
 
