@@ -16,6 +16,10 @@ set(computing_programs application_test chaos_test core_test disk_application_te
                        mutations_test python_adapter_test restores_test runner_test scenarios_test slow_links_test
                        sql_simulation_test storage_test style_test)
 
+# These programs are not optimized at all, which compiles faster still. The linker also gives their copies of templates
+# to the code under test, so a program that computes much would lose more time than it saves.
+set(unoptimized_programs "^(cluster.*|api|client|core|env|grpc.*|http|library_node|load|metrics|node_parts|transport)_test$")
+
 # Long programs run in several shards. GoogleTest deals the tests of a program out to its shards in turn.
 set(shards_of_cluster_chaos_test 2)
 set(shards_of_cluster_health_test 3)
@@ -69,6 +73,9 @@ function(raftly_test name)
   add_executable(${name} ${ARG_SOURCES})
   target_compile_definitions(${name} PRIVATE RAFTLY_TEST_SOURCE_DIR="${CMAKE_CURRENT_SOURCE_DIR}"
                                              RAFTLY_BIN_DIR="${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
+  if(name MATCHES "${unoptimized_programs}" AND NOT RAFTLY_SANITIZE)
+    target_compile_options(${name} PRIVATE -O0 -U_FORTIFY_SOURCE)
+  endif()
   set(programs ${name})
   if(ARG_PORTABLE_TOO AND NOT RAFTLY_PORTABLE)
     add_executable(${name}_portable $<TARGET_OBJECTS:${name}> $<TARGET_OBJECTS:raftly_os_portable>)
