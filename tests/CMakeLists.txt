@@ -92,13 +92,16 @@ function(raftly_test name)
   endforeach()
 endfunction()
 
-# raftly_python_test(<file>) adds a test program in Python, which may import server/client/python/support.py.
+# raftly_python_test(<file> [SLOW]) adds a test program in Python, which may import server/client/python/support.py.
 function(raftly_python_test file)
   cmake_path(GET file STEM name)
   raftly_add_entry(python_${name} python_${name} ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/${file})
   set(environment RAFTLY_BIN_DIR=${CMAKE_RUNTIME_OUTPUT_DIRECTORY} PYTHONDONTWRITEBYTECODE=1
                   PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/server/client/python)
   set_tests_properties(python_${name} PROPERTIES ENVIRONMENT "${environment}")
+  if(SLOW IN_LIST ARGN)
+    set_tests_properties(python_${name} PROPERTIES LABELS slow COST 2000)
+  endif()
 endfunction()
 
 # tools/test.sh and tests/platforms/macos.sh also name the folders that every system builds.

@@ -91,7 +91,7 @@ case ${1:-} in
   test)
     ../tools/deps.sh web
     build_programs
-    echo "Running the dashboard's tests, first without a browser, then in Chromium with real clusters. Time on two idle cores: 15 minutes."
+    echo "Running the dashboard's tests, first without a browser, then in Chromium with real clusters. Time on two idle cores: 15 to 30 minutes."
     needs_browser test
     needs_node
     unit_tests

@@ -6,14 +6,14 @@ target_compile_definitions(test_cluster PRIVATE RAFTLY_BIN_DIR="${CMAKE_RUNTIME_
 
 raftly_test(cluster_test SOURCES api_test.cc conditions_test.cc flags_test.cc leadership_transfer_test.cc isolation_test.cc resources_test.cc non_member_test.cc watch_test.cc support/event_stream.cc
             LIBS test_cluster nlohmann_json::nlohmann_json)
-raftly_python_test(addresses_test.py)
-raftly_python_test(advice_test.py)
-raftly_python_test(client_commands_test.py)
-raftly_python_test(life_test.py)
+raftly_python_test(addresses_test.py SLOW)
+raftly_python_test(advice_test.py SLOW)
+raftly_python_test(client_commands_test.py SLOW)
+raftly_python_test(life_test.py SLOW)
 raftly_python_test(foreign_response_test.py)
-raftly_test(cluster_start_test SOURCES make_cluster_test.cc programs_test.cc terminal_test.cc LIBS test_cluster)
+raftly_test(cluster_start_test SLOW SOURCES make_cluster_test.cc programs_test.cc terminal_test.cc LIBS test_cluster)
 add_dependencies(cluster_start_test raftly-server raftly-client raftly-lab raftly-sim raftly-scenarios raftly-load)
-raftly_test(cluster_recovery_test SOURCES recovery/backup_test.cc recovery/data_directory_test.cc recovery/identity_test.cc recovery/lost_directory_test.cc recovery/remedy_test.cc
+raftly_test(cluster_recovery_test SLOW SOURCES recovery/backup_test.cc recovery/data_directory_test.cc recovery/identity_test.cc recovery/lost_directory_test.cc recovery/remedy_test.cc
                                           recovery/disaster_test.cc recovery/corruption_test.cc
             LIBS test_cluster raftly_repair)
 raftly_test(cluster_client_test SOURCES support/adders.cc client_kill_test.cc client_test.cc wall_clock_test.cc LIBS test_cluster raftly::client absl::status absl::statusor absl::strings)
@@ -38,11 +38,11 @@ foreach(test cluster_crash_test cluster_recovery_test)
   target_compile_definitions(${test} PRIVATE RAFTLY_SLOW_SYNC="$<TARGET_FILE:slow_sync>")
   add_dependencies(${test} slow_sync)
 endforeach()
-raftly_test(cluster_control_test SOURCES support/openapi_spec.cc control_plane_test.cc support/event_stream.cc events_test.cc openapi_test.cc
+raftly_test(cluster_control_test SLOW SOURCES support/openapi_spec.cc control_plane_test.cc support/event_stream.cc events_test.cc openapi_test.cc
             LIBS test_cluster raftly_server_lib nlohmann_json::nlohmann_json yaml-cpp::yaml-cpp)
 raftly_test(cluster_chaos_test SLOW SOURCES chaos_effect_test.cc support/event_stream.cc streams_test.cc
             LIBS test_cluster nlohmann_json::nlohmann_json)
-raftly_test(cluster_security_test SOURCES support/openapi_spec.cc support/event_stream.cc security/exhaustion_test.cc security/https_test.cc security/peer_tls_test.cc security/roles_test.cc ../support/certificates.cc
+raftly_test(cluster_security_test SLOW SOURCES support/openapi_spec.cc support/event_stream.cc security/exhaustion_test.cc security/https_test.cc security/peer_tls_test.cc security/roles_test.cc ../support/certificates.cc
             LIBS test_cluster raftly_server_lib nlohmann_json::nlohmann_json yaml-cpp::yaml-cpp OpenSSL::SSL)
 target_compile_definitions(cluster_security_test PRIVATE RAFTLY_PYTHON="${Python3_EXECUTABLE}")
 foreach(test cluster_membership_test cluster_security_test cluster_test cluster_client_test cluster_recovery_test cluster_crash_test cluster_control_test cluster_chaos_test)

@@ -2,4 +2,4 @@
 add_executable(print_interface http_interface.cc print_interface.cc wire_interface.cc)
 target_link_libraries(print_interface PRIVATE raftly_grpc raftly_proto_descriptor yaml-cpp absl::strings)
 
-raftly_python_test(compatibility_test.py)
+raftly_python_test(compatibility_test.py SLOW)

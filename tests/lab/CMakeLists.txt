@@ -4,4 +4,4 @@ raftly_test(lab_test
           teaching_test.cc random_story_test.cc sandbox_test.cc blame_test.cc trace_event_test.cc
   LIBS raftly_lab raftly_lab_cli httplib::httplib absl::strings)
 add_dependencies(lab_test raftly-lab raftly-sim)
-raftly_python_test(adapter_test.py)
+raftly_python_test(adapter_test.py SLOW)
