@@ -197,8 +197,8 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   void Enqueue(Item item, Batching batching = Batching::kImmediate);
   void PostDrain();
   void Drain();
-  void Handle(Input& input) { StepCore(Now(), std::move(input)); }
-  void StepCore(Time now, Input input);
+  void Handle(Input& input) { StepCore(std::move(input)); }
+  void StepCore(Input input);
   void ProcessOutput();
   void ReportEvents(std::vector<CoreEvent> events, Time now);
   template <class Use>
@@ -624,7 +624,8 @@ void RaftNode::Impl::Drain() {
   spare_items_ = std::move(items);
 }
 
-void RaftNode::Impl::StepCore(Time now, Input input) {
+void RaftNode::Impl::StepCore(Input input) {
+  const Time now = Now();
   observer_.OnInput(now, input, *core_);
   core_->Step(now, std::move(input));
 }
@@ -795,8 +796,7 @@ void RaftNode::Impl::ArmTimer(Time now) {
 void RaftNode::Impl::OnTimer(Time armed_for) {
   if (halted_ || armed_for != armed_for_) return;
   armed_for_ = kNever;
-  const Time now = Now();
-  if (now >= core_->next_deadline()) StepCore(now, TimePassed{});
+  if (Now() >= core_->next_deadline()) StepCore(TimePassed{});
   Drain();
 }
 
@@ -837,19 +837,18 @@ void RaftNode::Impl::Handle(ProposeRequest& item) {
   if (second_cluster_ && item.type == EntryType::kNormal) return item.done(SecondClusterError());
   const RequestId id = pending_.AddProposal(item.deadline, std::move(item.done));
   if (item.type != EntryType::kNormal)
-    return StepCore(Now(), Proposed{id, std::move(item.command), item.effect == Effect::kShrinksState, item.type});
+    return StepCore(Proposed{id, std::move(item.command), item.effect == Effect::kShrinksState, item.type});
   ForwardQueue::Command command{id, std::move(item.command), item.effect, item.deadline, item.features};
   if (CommandsMustWait() || ShouldForward() || !forward_queue_.empty()) return forward_queue_.Push(std::move(command));
   ProposeHere(std::move(command));
 }
 
 void RaftNode::Impl::ProposeHere(ForwardQueue::Command command) {
-  const Time now = Now();
   if (core_->role() == Role::kLeader) {
-    if (absl::Status status = CheckAsLeader(command, now); !status.ok())
+    if (absl::Status status = CheckAsLeader(command, Now()); !status.ok())
       return pending_.Complete(command.id, std::move(status));
   }
-  StepCore(now, Proposed{command.id, std::move(command.data), command.effect == Effect::kShrinksState});
+  StepCore(Proposed{command.id, std::move(command.data), command.effect == Effect::kShrinksState});
 }
 
 absl::Status RaftNode::Impl::CheckAsLeader(const ForwardQueue::Command& command, Time now) {
@@ -920,7 +919,7 @@ void RaftNode::Impl::WithState(ReadCompletion::Callback task) {
 void RaftNode::Impl::Handle(ReadRequest& item) {
   if (second_cluster_) return item.done(SecondClusterError());
   if (integrity_.state_corrupt()) return item.done(CorruptStateError());
-  StepCore(Now(), ReadRequested{pending_.AddRead(item.deadline, std::move(item.done)), config_.forward});
+  StepCore(ReadRequested{pending_.AddRead(item.deadline, std::move(item.done)), config_.forward});
 }
 
 void RaftNode::Impl::TransferLeadership(NodeId to, Time deadline,
@@ -933,7 +932,7 @@ void RaftNode::Impl::TransferLeadership(NodeId to, Time deadline,
 
 void RaftNode::Impl::Handle(TransferLeadershipRequest& item) {
   const RequestId id = pending_.AddProposal(item.deadline, std::move(item.done));
-  StepCore(Now(), TransferRequested{id, std::move(item.to)});
+  StepCore(TransferRequested{id, std::move(item.to)});
 }
 
 void RaftNode::Impl::GiveUpLeadership() {
@@ -1065,7 +1064,7 @@ void RaftNode::Impl::Handle(PeerRequest& item) {
   }
   const CallId call =
       incoming_.Add({std::move(item.reply), header.wants_peer_info, now, members().nodes.contains(from)});
-  StepCore(now, RequestReceived{call, std::move(item.request), verdict.proven_member});
+  StepCore(RequestReceived{call, std::move(item.request), verdict.proven_member});
 }
 
 void RaftNode::Impl::OnMisdirected(const NodeId& from, const MessageHeader& header, const absl::Status& error) {
@@ -1083,7 +1082,7 @@ void RaftNode::Impl::Handle(PeerReply& item) {
   item.reply = WithRefusalAsError(std::move(item.reply));
   if (item.reply.ok()) {
     LearnFromReply(item.peer, *item.reply);
-    return StepCore(Now(), CallDone{item.call, *std::move(item.reply)});
+    return StepCore(CallDone{item.call, *std::move(item.reply)});
   }
   // An unreachable peer may be restarting with another program version. Forget what it has reported about itself, so
   // that the leader asks again.
@@ -1093,7 +1092,7 @@ void RaftNode::Impl::Handle(PeerReply& item) {
   if (rejected && verifier_.MayHaveLaterIncarnation(item.peer, *core_, Now())) LookForLaterIncarnation(item.peer);
   observer_.OnEvent(CallFailed{item.peer, status});
   if (rejected) published_.ShowError(Now(), std::string(status.message()));
-  StepCore(Now(), CallDone{item.call, std::nullopt, rejected});
+  StepCore(CallDone{item.call, std::nullopt, rejected});
 }
 
 void RaftNode::Impl::LearnFromReply(const NodeId& peer, const Reply& reply) {
@@ -1112,7 +1111,7 @@ void RaftNode::Impl::LearnFromReply(const NodeId& peer, const Reply& reply) {
 // Gives up the vote of a data directory that is an old copy, by giving it an incarnation that is later than `known`.
 void RaftNode::Impl::BeginIncarnationAfter(const std::string& known, const std::string& evidence) {
   identity_.AdvanceIncarnation(known);
-  StepCore(Now(), IncarnationChanged{identity_.incarnation()});
+  StepCore(IncarnationChanged{identity_.incarnation()});
   SaveIdentity();
   observer_.OnEvent(OldCopyFound{evidence});
 }
@@ -1242,10 +1241,9 @@ void RaftNode::Impl::ObeyFoundingRule() {
   // A vote that is suspended by now stays so until the cluster admits this node (UpdateVotingRight).
   if (founding_ && core_->log().last().index) founding_.reset();
   if (!IsEmptyFounder()) return;
-  const Time now = Now();
-  if (founding_->MayFound(now) != core_->may_found()) StepCore(now, FoundingRightChanged{!core_->may_found()});
+  if (founding_->MayFound(Now()) != core_->may_found()) StepCore(FoundingRightChanged{!core_->may_found()});
   if (founding_->barred() != core_->vote_suspended())
-    StepCore(now, VotingRightChanged{.granted = !founding_->barred(), .in_memory_only = true});
+    StepCore(VotingRightChanged{.granted = !founding_->barred(), .in_memory_only = true});
 }
 
 // ---- Members --------------------------------------------------------------------------------------------------------
@@ -1268,8 +1266,7 @@ void RaftNode::Impl::UpdateMembers() {
 }
 
 void RaftNode::Impl::UpdateVotingRight() {
-  if (const std::optional<bool> may_vote = membership_.VotingRight(*core_))
-    StepCore(Now(), VotingRightChanged{*may_vote});
+  if (const std::optional<bool> may_vote = membership_.VotingRight(*core_)) StepCore(VotingRightChanged{*may_vote});
 }
 
 void RaftNode::Impl::DropCommittedAddressChanges() {
@@ -1435,7 +1432,7 @@ void RaftNode::Impl::OnCorruption(const Corruption& corruption) {
     case Kind::kStop:
       return Fail(remedy.why);
     case Kind::kAskLeaderForSnapshot:
-      StepCore(Now(), StateCorrupted{});
+      StepCore(StateCorrupted{});
       break;
     case Kind::kTakeSnapshot:
       snapshot_driver_->Require(remedy.snapshot);
