@@ -83,6 +83,8 @@ class StreamRun : private SimObserver {
     if (leader_ < 0) return false;
     voter_ = plan_.voter_is_empty ? 2 : (leader_ + 1) % 3;
     cluster_.Crash(voter_, SimDisk::Crash::kProcess);
+    // Otherwise the leader might begin its stream before the faults do, because it has heard from the voter recently.
+    scheduler_.RunUntil(scheduler_.now() + 2 * settings_.timings.election_timeout);
     workload_.Begin();
     scheduler_.RunUntil(scheduler_.now() + 6s);
     if (!plan_.clients_write) workload_.End();
