@@ -68,7 +68,8 @@ Experiment ExperimentOf(const SimulationOptions& options, Duration simulated) {
   for (const Protection& protection : AllProtections()) {
     if (!(options.protections.*(protection.is_on))) experiment.off.emplace_back(protection.name);
   }
-  if (simulated > settings.chaos_duration) {
+  // The quiet phase restarts nodes at once, which can already reveal a bad snapshot.
+  if (simulated >= settings.chaos_duration) {
     experiment.faults_end = settings.chaos_duration;
     experiment.duration = simulated / 1ms * 1ms + 1ms;
   }
