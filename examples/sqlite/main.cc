@@ -105,6 +105,7 @@ int main(int argc, char** argv) {
     return 1;
   }
 
+  std::ios::sync_with_stdio(false);  // otherwise std::getline takes a lock for each character
   for (std::string request; std::getline(std::cin, request);) {
     const absl::StatusOr<std::string> result = Serve(**node, machine, request);
     const std::string answer = result.ok() ? *result : "failed " + result.status().ToString();
