@@ -98,9 +98,13 @@ void ClusterWatcher::Run() {
     const TimePoint now = steady_clock::now();
     const bool details = now >= details_due_;
     if (details) details_due_ = now + kDetailsEvery;
-    const Topics topics = details ? SubscribedTopics() : Topics({Topic::kStatus});
-    PollNodes(topics);
+    const Topics topics = SubscribedTopics();
+    const Topics frequent =
+        topics.Has(Topic::kChaos) ? Topics({Topic::kStatus, Topic::kChaos}) : Topics({Topic::kStatus});
+    PollNodes(details ? topics : frequent);
     const std::map<NodeId, NodeResponses> responses = CopyResponses();
+    // The faults come first, so that no client sees an election before its cause.
+    PublishTopic(topics, Topic::kChaos, "chaos", Gather(responses, &NodeResponses::rules), MergeRules);
     PublishStatus(now, responses);
     if (details) PublishDetails(topics, responses);
     MutexLock lock(mutex_);
@@ -212,20 +216,22 @@ void ClusterWatcher::PublishStatus(TimePoint now, const std::map<NodeId, NodeRes
                          {.type = "status", .timestamp_ms = view.timestamp_ms, .node = {}, .data = ToJson(view)});
 }
 
+void ClusterWatcher::PublishTopic(Topics subscribed, Topic topic, std::string_view type,
+                                  const std::optional<FanOut::Bodies>& bodies,
+                                  absl::FunctionRef<std::string(const FanOut::Bodies&)> merge) {
+  if (!subscribed.Has(topic)) {
+    published_.erase(topic);
+    events_.RemoveState(topic);
+  } else if (bodies) {
+    PublishIfChanged(topic, type, merge(*bodies));
+  }
+}
+
 void ClusterWatcher::PublishDetails(Topics topics, const std::map<NodeId, NodeResponses>& responses) {
-  const auto publish = [&](Topic topic, std::string_view type, const auto& bodies, const auto& join) {
-    if (!topics.Has(topic)) {
-      published_.erase(topic);
-      events_.RemoveState(topic);
-    } else if (bodies) {
-      PublishIfChanged(topic, type, join(*bodies));
-    }
-  };
-  publish(Topic::kChaos, "chaos", Gather(responses, &NodeResponses::rules), MergeRules);
-  publish(Topic::kLog, "log", Gather(responses, &NodeResponses::log), MergeLogs);
-  publish(Topic::kCommands, "commands", Gather(responses, &NodeResponses::commands), MergeLogs);
-  publish(Topic::kMembers, "members", Gather(responses, &NodeResponses::members),
-          [this](const FanOut::Bodies& bodies) { return ChooseMembers(bodies); });
+  PublishTopic(topics, Topic::kLog, "log", Gather(responses, &NodeResponses::log), MergeLogs);
+  PublishTopic(topics, Topic::kCommands, "commands", Gather(responses, &NodeResponses::commands), MergeLogs);
+  PublishTopic(topics, Topic::kMembers, "members", Gather(responses, &NodeResponses::members),
+               [this](const FanOut::Bodies& bodies) { return ChooseMembers(bodies); });
   if (topics.Has(Topic::kLinks)) {
     PublishLinks(responses);
   } else {

@@ -16,6 +16,7 @@
 #include <string>
 #include <thread>
 
+#include "absl/functional/function_ref.h"
 #include "base/mutex.h"
 #include "server/api/cluster/fan_out.h"
 #include "server/api/events/cluster_changes.h"
@@ -25,9 +26,9 @@ namespace raftly {
 
 class ClusterWatcher {
  public:
-  static constexpr std::chrono::milliseconds kTick{100};         // how often the nodes' status is polled
+  static constexpr std::chrono::milliseconds kTick{100};         // how often status and injected faults are polled
   static constexpr std::chrono::milliseconds kStatusEvery{500};  // how often an unchanged status is published
-  // How often the nodes are polled for their injected faults, log entries, message counters and member lists.
+  // How often the nodes are polled for their log entries, message counters and member lists.
   static constexpr std::chrono::milliseconds kDetailsEvery{250};
   // Polling continues for this long after the last client has disconnected, so that a client that reconnects soon
   // misses no events.
@@ -84,6 +85,8 @@ class ClusterWatcher {
   Topics SubscribedTopics() const;
   std::map<NodeId, NodeResponses> CopyResponses() const;
   void PublishStatus(TimePoint now, const std::map<NodeId, NodeResponses>& responses);
+  void PublishTopic(Topics subscribed, Topic topic, std::string_view type, const std::optional<FanOut::Bodies>& bodies,
+                    absl::FunctionRef<std::string(const FanOut::Bodies&)> merge);
   void PublishDetails(Topics topics, const std::map<NodeId, NodeResponses>& responses);
   // Returns the member list reported by the leader, because only the leader knows each member's progress. Falls back to
   // this node's own list.
