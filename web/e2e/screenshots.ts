@@ -89,7 +89,7 @@ it("a scenario after the election, while the old leader is still isolated", asyn
   await dashboard.press("Run");
   await dashboard.page.locator('[data-scenario] li[data-status="done"]').nth(3).waitFor();
   await dashboard.waitForPill("voters", "2/3");
-  await dashboard.page.waitForTimeout(1_500);
+  await dashboard.page.waitForTimeout(700);
   await shoot("dashboard-failure");
 });
 
