@@ -144,9 +144,9 @@ MessageHeader NodeIdentity::HeaderFor(const NodeId& to) const {
   return {.cluster_id = cluster_id(), .to = to, .incarnation = incarnation(), .start = start()};
 }
 
-bool NodeIdentity::ObjectsTo(const Request& request) const {
+bool NodeIdentity::MayComeFromFounder(const Request& request) const {
   const MessageHeader& header = HeaderOf(request);
-  return IsVoteOrInquiry(request) && header.to == self_ && header.cluster_id.empty() && !cluster_id().empty();
+  return IsVoteOrInquiry(request) && header.to == self_ && header.cluster_id.empty();
 }
 
 bool NodeIdentity::IsKnownDirectory(const NodeId& node, const std::string& incarnation,

@@ -93,9 +93,9 @@ class NodeIdentity {
   // not be known yet. Such a sender then fails this check only if `in_log` records another directory for it.
   absl::Status CheckHeader(const NodeId& from, const MessageHeader& header,
                            const std::map<NodeId, Member>& in_log = {}) const;
-  // Whether the sender of `request` may be about to found a cluster, and has addressed this node, which has one. It
-  // must learn that from a VoteReply even if the request fails, because an error might come from a wrong address.
-  bool ObjectsTo(const Request& request) const;
+  // Whether the sender of `request` may be about to found a cluster, and has addressed this node. A node with a
+  // cluster must say so in a VoteReply even if the request fails, because an error might come from a wrong address.
+  bool MayComeFromFounder(const Request& request) const;
 
  private:
   // Whether `node` is a member and `incarnation` identifies its data directory. Also returns true if we cannot tell:

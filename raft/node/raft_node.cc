@@ -78,6 +78,14 @@ void SetProcessingTime(Reply& reply, Duration time) {
   if (auto* chunk = std::get_if<InstallSnapshotReply>(&reply)) chunk->processing_time = time;
 }
 
+// An error would not tell the caller that this node has a cluster.
+ReplyFn WithRefusalAsObjection(ReplyFn send) {
+  return [send = std::move(send)](absl::StatusOr<Reply>&& reply) mutable {
+    if (!IsPeerRejected(reply.status())) return send(std::move(reply));
+    send(Reply(VoteReply{.has_cluster = true, .refusal = std::string(reply.status().message())}));
+  };
+}
+
 absl::StatusOr<Reply> WithRefusalAsError(absl::StatusOr<Reply> reply) {
   const auto* vote = reply.ok() ? std::get_if<VoteReply>(&*reply) : nullptr;
   if (vote != nullptr && !vote->refusal.empty()) return PeerRejectedError(vote->refusal);
@@ -249,6 +257,10 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   void BeginFoundingRule();
   void NoteClusterOfPeer(const NodeId& peer, const absl::StatusOr<Reply>& reply, Time asked_at);
   void ObeyFoundingRule();
+  // A lone founder asks nobody, so its cluster is certain before it has an id.
+  bool HasCluster() const {
+    return !identity_.cluster_id().empty() || core_->configuration().voters == std::set{core_->self()};
+  }
   // A node that joins founds nothing anyway. It follows the objections only to report a lost directory.
   bool IsEmptyFounder() const { return founding_ && !config_.core.joins; }
 
@@ -718,8 +730,7 @@ void RaftNode::Impl::PrepareMessage(Message&& message, Use use) {
   }
   auto* const vote = answer.reply ? std::get_if<VoteReply>(&*answer.reply) : nullptr;
   if (vote != nullptr) {
-    // A lone founder asks nobody, so its cluster is certain before it has an id.
-    vote->has_cluster = !identity_.cluster_id().empty() || core_->configuration().voters == std::set{core_->self()};
+    vote->has_cluster = HasCluster();
     vote->is_empty = !vote->has_cluster && !core_->log().last().index;
   }
   if (vote != nullptr && !vote->granted && caller.is_member) {
@@ -1029,11 +1040,11 @@ void RaftNode::Impl::Handle(PeerRequest& item) {
   const PeerVerifier::Verdict verdict = verifier_.Check(item.request, *core_, now);
   if (founding_) founding_->OnRequest(item.request, IsNewDirectory(verdict.error), now);
   ObeyFoundingRule();
+  if (identity_.MayComeFromFounder(item.request) && HasCluster())
+    item.reply = WithRefusalAsObjection(std::move(item.reply));
   switch (verdict.kind) {
     case Kind::kMisdirected:
       OnMisdirected(from, header, verdict.error);
-      if (identity_.ObjectsTo(item.request))
-        return item.reply(Reply(VoteReply{.has_cluster = true, .refusal = verdict.why}));
       return item.reply(verdict.error);
     case Kind::kStillJoining:
       if (std::holds_alternative<Inquiry>(item.request) && header.cluster_id.empty() && founding_)

@@ -27,9 +27,10 @@ class ScriptedTransport : public Transport {
   }
   void Stop() override {}
 
-  // Passes a request to the node, and ignores the reply.
-  void Deliver(Request request) {
-    handler_(std::move(request), [](const absl::StatusOr<Reply>&) {});
+  // Passes a request to the node.
+  void Deliver(
+      Request request, ReplyFn reply = [](const absl::StatusOr<Reply>&) {}) {
+    handler_(std::move(request), std::move(reply));
   }
 
   // Receives the node's requests to all peers. A request that gets no reply times out.

@@ -65,5 +65,19 @@ TEST(SecondCluster, FailedFirstCallsDoNotCountAsAnswers) {
   EXPECT_TRUE(a.node.status().may_vote) << "nobody has refused it";
 }
 
+TEST(SecondCluster, LoneFounderObjectsToACandidateEvenBeforeItsElection) {
+  FaultyFiles files;
+  ScriptedNode a(EmptyNodeWith({}), files);
+  ASSERT_TRUE(a.node.Start().ok());
+  for (const Duration wait : {1ms, 1000ms, 1ms}) {
+    absl::StatusOr<Reply> answer;
+    a.transport.Deliver(VoteRequest{.term = Term{1}, .candidate = "b", .header = {.to = "a"}},
+                        [&](absl::StatusOr<Reply> reply) { answer = std::move(reply); });
+    a.loop.Advance(wait);
+    ASSERT_EQ(answer.status(), absl::OkStatus());
+    EXPECT_TRUE(std::get<VoteReply>(*answer).has_cluster);
+  }
+}
+
 }  // namespace
 }  // namespace raftly::testing
