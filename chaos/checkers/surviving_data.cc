@@ -69,12 +69,13 @@ std::set<LogPosition> FindCopies(SimDisk& disk, SimDisk& undamaged, const wal::R
   return copies;
 }
 
-Index NewestIntactSnapshot(SimDisk& disk, const std::string& directory) {
+Index NewestIntactSnapshot(SimDisk& disk, const std::string& directory, bool needs_state) {
   SnapshotStore store(disk, directory);
   Index newest;
   if (!store.List().ok()) return newest;
   for (const Index index : store.indexes()) {
-    if (disk.IsIntact(store.PathOf(index))) newest = std::max(newest, index);
+    if (!disk.IsIntact(store.PathOf(index))) continue;
+    if (!needs_state || store.ReadHeader(index).value_or(SnapshotHeader{}).has_state) newest = std::max(newest, index);
   }
   return newest;
 }
@@ -91,7 +92,8 @@ SurvivingData FindSurvivingData(SimDisk& disk, const std::string& directory) {
     return file.first.ends_with(".wal") && absl::IsDataLoss(disk.Read(file.first).status());
   });
   SurvivingData data{.end_is_unknown = !found_end.newest || (!found_end.damage.ok() && has_bad_sector),
-                     .snapshot = NewestIntactSnapshot(disk, directory)};
+                     .snapshot = NewestIntactSnapshot(disk, directory, /*needs_state=*/false),
+                     .snapshot_with_state = NewestIntactSnapshot(disk, directory, /*needs_state=*/true)};
 
   // During a repair, raft.end can name a segment that does not exist yet.
   undamaged.Remove(wal::LogEndPath(directory)).IgnoreError();
@@ -115,12 +117,14 @@ SurvivingData FindSurvivingData(SimDisk& disk, const std::string& directory) {
   return data;
 }
 
-bool HasEnoughCopies(const SurvivingData& node, const std::vector<SurvivingData>& peers) {
+namespace {
+
+bool FindsAllCopies(const SurvivingData& node, const std::vector<SurvivingData>& peers) {
   Index snapshot = node.snapshot;
   std::set<LogPosition> copies = node.copies;
   std::map<Index, LogPosition> before_base;  // committed entries, which the node had in a snapshot
   for (const SurvivingData& peer : peers) {
-    snapshot = std::max(snapshot, peer.snapshot);
+    snapshot = std::max(snapshot, peer.runs ? peer.snapshot : peer.snapshot_with_state);
     copies.insert(peer.copies.begin(), peer.copies.end());
     if (std::find(peer.log.begin(), peer.log.end(), node.base) == peer.log.end()) continue;
     for (const LogPosition position : peer.log) before_base[position.index] = position;
@@ -130,6 +134,17 @@ bool HasEnoughCopies(const SurvivingData& node, const std::vector<SurvivingData>
   }
   return std::all_of(node.log.begin(), node.log.end(),
                      [&](LogPosition position) { return position.index <= snapshot || copies.contains(position); });
+}
+
+}  // namespace
+
+bool HasEnoughCopies(const SurvivingData& node, std::vector<SurvivingData> peers) {
+  // Each peer that can repair itself will run, which may help the next one.
+  peers.push_back(node);
+  for (size_t round = 0; round < peers.size(); ++round) {
+    for (SurvivingData& peer : peers) peer.runs = peer.runs || FindsAllCopies(peer, peers);
+  }
+  return FindsAllCopies(node, peers);
 }
 
 }  // namespace raftly

@@ -21,7 +21,9 @@ struct SurvivingData {
   // True if nothing proves where the log ends: raft.end has no valid record, or it is damaged and a sector of the log
   // is unreadable or the last segment's header is damaged. The node may then give up its vote.
   bool end_is_unknown = false;
-  Index snapshot;  // the last index in the newest intact snapshot
+  Index snapshot;             // the last index in the newest intact snapshot
+  Index snapshot_with_state;  // the same, among the snapshots that need no files of a DiskStateMachine
+  bool runs = false;          // the node needs no repair, so it can export those files
   // The log as it would be without damage.
   LogPosition base;
   std::vector<LogPosition> log;
@@ -32,6 +34,6 @@ struct SurvivingData {
 SurvivingData FindSurvivingData(SimDisk& disk, const std::string& directory);
 
 // Whether `node` and `peers` together have an intact copy of everything that `node` had, in a log or a snapshot.
-bool HasEnoughCopies(const SurvivingData& node, const std::vector<SurvivingData>& peers);
+bool HasEnoughCopies(const SurvivingData& node, std::vector<SurvivingData> peers);
 
 }  // namespace raftly

@@ -601,8 +601,9 @@ bool SimCluster::CanBeRepaired(int node) {
   for (int peer = 0; peer < size(); ++peer) {
     const bool is_known = std::count(founders.begin(), founders.end(), id(peer)) > 0 ||
                           (up(node) && status(node).members->nodes.contains(id(peer)));
-    if (peer != node && is_known && IsMember(peer) && is_deployed(peer))
-      peers.push_back(FindSurvivingData(disk(peer), ConfigOf(peer).data_dir));
+    if (peer == node || !is_known || !IsMember(peer) || !is_deployed(peer)) continue;
+    peers.push_back(FindSurvivingData(disk(peer), ConfigOf(peer).data_dir));
+    peers.back().runs = up(peer) && !status(peer).repairing;
   }
   const SurvivingData own = FindSurvivingData(disk(node), ConfigOf(node).data_dir);
   return HasEnoughCopies(own, peers);

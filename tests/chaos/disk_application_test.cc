@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "chaos/checkers/surviving_data.h"
 #include "chaos/sim/settings.h"
 #include "chaos/sim/sim_cluster.h"
 #include "chaos/sim/simulation.h"
@@ -417,6 +418,15 @@ TEST(ApplicationOptions, ChangeTheSettingsByTheirFactors) {
   FitToOptions(settings, {.snapshot_log_bytes = 2 * NodeOptions().snapshot_log_bytes, .scrub_interval = {}});
   EXPECT_EQ(settings.snapshots.log_bytes, 2000u);
   EXPECT_EQ(settings.scrub_interval, Duration(0));
+}
+
+TEST(IntactCopies, StateOnDiskCountsOnlyOnANodeThatCanRun) {
+  const LogPosition first{Term{1}, Index{1}}, second{Term{1}, Index{2}};
+  const SurvivingData damaged{.log = {first}};
+  SurvivingData peer{.snapshot = first.index, .base = first, .log = {second}};
+  EXPECT_FALSE(HasEnoughCopies(damaged, {peer}));
+  peer.copies = {second};
+  EXPECT_TRUE(HasEnoughCopies(damaged, {peer}));
 }
 
 }  // namespace
