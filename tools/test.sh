@@ -9,7 +9,7 @@ cd "$(dirname "$0")/.." || exit
 preset=$1 build=build/$1 jobs=$2
 shift 2
 case "$preset$*" in
-  release) minutes='12 to 24 minutes to build, 4 to 8 for the tests' ;;
+  release) minutes='12 to 24 minutes to build, 4 to 9 for the tests' ;;
   release*) minutes='12 to 24 minutes to build, 2 to 4 for the tests' ;;
   *) minutes='several times as long as make test' ;;
 esac
