@@ -216,7 +216,10 @@ HttpResponse MembersApi::Replace(const HttpRequest& request) const {
     }
     return ReplaceMember(now, id, change.id, std::move(member));
   };
-  return Change(WithAddresses(request, *change), replace);
+  std::optional<LeaderProxy::Move> move;
+  if (const auto address = ParseAddress(change->member.client_address); address.ok() && *old == change->id)
+    move = {*old, *address};
+  return Change(WithAddresses(request, *change), replace, move);
 }
 
 HttpResponse MembersApi::Remove(const HttpRequest& request) const {
@@ -226,10 +229,11 @@ HttpResponse MembersApi::Remove(const HttpRequest& request) const {
 }
 
 HttpResponse MembersApi::Change(const HttpRequest& request,
-                                const std::function<absl::StatusOr<Members>(const Members&)>& change) const {
+                                const std::function<absl::StatusOr<Members>(const Members&)>& change,
+                                const std::optional<LeaderProxy::Move>& move) const {
   const ChangeArrival arrival{SteadyNow(), dependencies_.status().commit_index};
   absl::Status last_error;
-  HttpResponse response = dependencies_.leader_proxy.Run(request, [&]() -> std::optional<HttpResponse> {
+  const auto change_locally = [&]() -> std::optional<HttpResponse> {
     const auto done = dependencies_.change([this, arrival, &change](const Members& now) -> absl::StatusOr<Members> {
       return CheckChange(now, change(now), dependencies_.status(), arrival, AddressForm::kHostAndPort);
     });
@@ -243,7 +247,8 @@ HttpResponse MembersApi::Change(const HttpRequest& request,
     if (done.ok()) return Describe(status, dependencies_.version);
     const std::optional<Cure> cure = CureOf(done.status());
     return MembershipError(done.status(), cure ? dependencies_.advisor.CommandFor(*cure, status.members->nodes) : "");
-  });
+  };
+  HttpResponse response = dependencies_.leader_proxy.Run(request, change_locally, move);
   return response.status == 503 && AwaitsVoters(last_error) ? MembershipError(last_error) : std::move(response);
 }
 

@@ -41,8 +41,8 @@ class MembersApi {
   HttpResponse Remove(const HttpRequest& request) const;
   HttpResponse Promote(const HttpRequest& request) const;
   HttpResponse Replace(const HttpRequest& request) const;
-  HttpResponse Change(const HttpRequest& request,
-                      const std::function<absl::StatusOr<Members>(const Members&)>& change) const;
+  HttpResponse Change(const HttpRequest& request, const std::function<absl::StatusOr<Members>(const Members&)>& change,
+                      const std::optional<LeaderProxy::Move>& move = {}) const;
 
   const Dependencies dependencies_;
 };

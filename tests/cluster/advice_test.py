@@ -162,6 +162,18 @@ class Advice(Machines):
         self.do(self.problem(1, "leader_unreachable")["command"])
         self.wait_for(lambda: writes(2))
 
+    def test_moved_node_wins_the_election(self):
+        self.start_alone()
+        self.do(f"{MEMBER} add node2 10.0.0.2:7001 10.0.0.2:8001 -learner")
+        self.start(2, JOIN)
+        self.wait_for(lambda: writes(2))
+        self.stop(1)
+        self.start(1, *peer_flags({"node1": ("10.0.0.5:7001", "10.0.0.5:8001")}), on=5)
+        command = self.logged(1, "differs from the log")
+        self.assertIn("raftly-client 10.0.0.2:8001 member", command)
+        self.do(command)
+        self.wait_for(lambda: writes(2))
+
     def test_wrong_address_in_member_add(self):
         self.start_alone()
         self.do(f"{MEMBER} add node2 10.0.0.5:7001 10.0.0.5:8001")

@@ -18,6 +18,12 @@ inline constexpr char kForwardedHeader[] = "Raftly-Forwarded";
 
 class LeaderProxy {
  public:
+  // The new HTTP address of a node. A node that has moved can win an election before that address is stored.
+  struct Move {
+    NodeId node;
+    Address address;
+  };
+
   // `peers` and `leaders` must outlive this object.
   LeaderProxy(NodeId self, PeerClientInterface& peers, const LeaderTracker& leaders)
       : self_(std::move(self)), peers_(peers), leaders_(leaders) {}
@@ -27,11 +33,13 @@ class LeaderProxy {
   //
   // If this node is the leader, `handle_locally` produces the response. That callback can return nullopt to ask for a
   // retry, for example because the node has just lost leadership.
-  HttpResponse Run(const HttpRequest& request,
-                   const std::function<std::optional<HttpResponse>()>& handle_locally) const;
+  //
+  // If `move` names the leader, and the request fails at the stored address, it is repeated at the new one.
+  HttpResponse Run(const HttpRequest& request, const std::function<std::optional<HttpResponse>()>& handle_locally,
+                   const std::optional<Move>& move = {}) const;
 
  private:
-  HttpResponse Forward(const HttpRequest& request, const NodeId& leader) const;
+  HttpResponse Forward(const HttpRequest& request, const NodeId& leader, const std::optional<Move>& move) const;
 
   const NodeId self_;
   PeerClientInterface& peers_;

@@ -62,17 +62,11 @@ HttpResponse Convert(httplib::Response& response) {
 
 class PeerClient::Impl {
  public:
-  Impl(Addresses addresses, Tls tls, milliseconds round_trip)
-      : addresses_(std::move(addresses)),
-        tls_(std::move(tls)),
-        connect_timeout_(std::max(kMinConnectTimeout, 2 * round_trip)) {}
+  Impl(Tls tls, milliseconds round_trip)
+      : tls_(std::move(tls)), connect_timeout_(std::max(kMinConnectTimeout, 2 * round_trip)) {}
 
-  PeerResponse Call(const NodeId& peer, const HttpRequest& request, milliseconds timeout) {
-    const std::optional<Address> address = addresses_(peer);
-    if (!address) {
-      return Failure(PeerResponse::Outcome::kNotSent, "the HTTP address of " + peer + " is unknown");
-    }
-    const Destination to{*address, tls_ ? tls_() : nullptr};
+  PeerResponse Call(const NodeId& peer, const Address& address, const HttpRequest& request, milliseconds timeout) {
+    const Destination to{address, tls_ ? tls_() : nullptr};
     const uint64_t call = ++calls_;
     const Connection connection = Acquire(peer, to, call);
     if (connection == nullptr) return Failure(PeerResponse::Outcome::kNotSent, "the node is stopping");
@@ -176,7 +170,6 @@ class PeerClient::Impl {
     idle.push_back({std::move(used.mapped()), to, steady_clock::now()});
   }
 
-  const Addresses addresses_;
   const Tls tls_;
   const milliseconds connect_timeout_;
   Mutex mutex_;
@@ -188,14 +181,22 @@ class PeerClient::Impl {
 };
 
 PeerClient::PeerClient(Addresses addresses, Tls tls, std::function<std::string()> cluster_id, milliseconds round_trip)
-    : impl_(std::make_unique<Impl>(std::move(addresses), std::move(tls), round_trip)),
+    : addresses_(std::move(addresses)),
+      impl_(std::make_unique<Impl>(std::move(tls), round_trip)),
       cluster_id_(std::move(cluster_id)) {}
 PeerClient::~PeerClient() = default;
 
 PeerResponse PeerClient::Call(const NodeId& peer, const HttpRequest& request, milliseconds timeout) {
+  const std::optional<Address> address = addresses_(peer);
+  if (!address) return Failure(PeerResponse::Outcome::kNotSent, "the HTTP address of " + peer + " is unknown");
+  return CallAt(peer, *address, request, timeout);
+}
+
+PeerResponse PeerClient::CallAt(const NodeId& peer, const Address& address, const HttpRequest& request,
+                                milliseconds timeout) {
   HttpRequest outgoing = request;
   if (cluster_id_) outgoing.headers.emplace_back(kClusterHeader, cluster_id_());
-  return impl_->Call(peer, outgoing, timeout);
+  return impl_->Call(peer, address, outgoing, timeout);
 }
 void PeerClient::Stop() { impl_->Stop(); }
 

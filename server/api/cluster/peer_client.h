@@ -35,6 +35,12 @@ class PeerClientInterface {
   // behalf the request is made. The rest of the request is sent unchanged. Fails if the response is too large, or if
   // it is still incomplete shortly after `timeout`.
   virtual PeerResponse Call(const NodeId& peer, const HttpRequest& request, std::chrono::milliseconds timeout) = 0;
+  // Like Call, but uses the given address instead of the peer's stored one. The default is for clients without
+  // addresses.
+  virtual PeerResponse CallAt(const NodeId& peer, const Address&, const HttpRequest& request,
+                              std::chrono::milliseconds timeout) {
+    return Call(peer, request, timeout);
+  }
 };
 
 class PeerClient : public PeerClientInterface {
@@ -52,11 +58,14 @@ class PeerClient : public PeerClientInterface {
   ~PeerClient() override;
 
   PeerResponse Call(const NodeId& peer, const HttpRequest& request, std::chrono::milliseconds timeout) override;
+  PeerResponse CallAt(const NodeId& peer, const Address& address, const HttpRequest& request,
+                      std::chrono::milliseconds timeout) override;
   // Cancels all requests. Later requests fail with kNotSent.
   void Stop();
 
  private:
   class Impl;
+  const Addresses addresses_;
   std::unique_ptr<Impl> impl_;
   const std::function<std::string()> cluster_id_;
 };

@@ -86,5 +86,22 @@ TEST_F(LeaderProxyTest, FailsIfUnreachableLeaderIsNotReplaced) {
   EXPECT_THAT(peers_.asked, ElementsAre("node2"));
 }
 
+TEST_F(LeaderProxyTest, TriesANewAddressOnlyIfTheLeaderFailsAtItsStoredOne) {
+  Leads("node2");
+  const auto run = [&](const NodeId& moved, int at_stored, int at_new) {
+    peers_.asked.clear();
+    peers_.answer = [=, this](const NodeId&) { return Answered(peers_.asked.size() == 1 ? at_stored : at_new); };
+    return leader_proxy_
+        .Run(
+            {}, [] { return std::nullopt; }, LeaderProxy::Move{moved, {}})
+        .status;
+  };
+  EXPECT_EQ(run("node2", 503, 200), 200);
+  EXPECT_EQ(run("node2", 504, 200), 200);
+  EXPECT_EQ(run("node2", 504, 503), 504);
+  EXPECT_EQ(run("node2", 409, 200), 409);
+  EXPECT_EQ(run("node3", 504, 200), 504);
+}
+
 }  // namespace
 }  // namespace raftly
