@@ -38,7 +38,8 @@ void CatchSignals() {
   struct sigaction action {};
   action.sa_flags = SA_SIGINFO | SA_RESTART;
   action.sa_sigaction = [](int number, siginfo_t* info, void*) {
-    if (number != SIGINT || info->si_code == SI_USER || !program_shares_terminal) caught_signal = number;
+    const bool from_keyboard = (number == SIGINT || number == SIGQUIT) && info->si_code != SI_USER;
+    if (!from_keyboard || !program_shares_terminal) caught_signal = number;
   };
   for (const int number : {SIGINT, SIGTERM, SIGHUP, SIGQUIT, SIGUSR1, SIGUSR2}) {
     struct sigaction before {};
@@ -113,14 +114,14 @@ class LockedProgram {
     const int error = posix_spawnp(&pid_, arguments.front().c_str(), nullptr, &attributes, Pointers(arguments).data(),
                                    Pointers(variables).data());
     posix_spawnattr_destroy(&attributes);
-    program_shares_terminal = !own_group_;
-    if (own_group_) std::signal(SIGTSTP, SIG_IGN);  // Ctrl-Z would stop the keep-alives, but not the program
+    if (error == 0) FollowProcessGroup();
     return error;
   }
 
   // Waits briefly, passes a caught signal on, and returns the exit status if the program has ended.
   std::optional<int> Poll() {
     client::SleepUntil(client::Clock::now() + kLockPollInterval, {});
+    if (!status_) FollowProcessGroup();
     if (const int number = caught_signal.exchange(0)) Interrupt(number);
     int status = 0;
     if (status_ || waitpid(pid_, &status, WNOHANG | WUNTRACED) != pid_) return status_;
@@ -146,6 +147,14 @@ class LockedProgram {
     std::vector<char*> pointers(strings.size() + 1);
     for (size_t i = 0; i < strings.size(); ++i) pointers[i] = strings[i].data();
     return pointers;
+  }
+
+  // A program can leave our group by itself, as `timeout` does.
+  void FollowProcessGroup() const {
+    program_shares_terminal = getpgid(pid_) == getpgrp();
+    if (program_shares_terminal) return;
+    // These would stop the keep-alives, but not the program.
+    for (const int number : {SIGTSTP, SIGTTIN, SIGTTOU}) std::signal(number, SIG_IGN);
   }
 
   void Interrupt(int number) const {

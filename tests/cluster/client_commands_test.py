@@ -24,9 +24,9 @@ class CommandTest(unittest.TestCase):
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.name = self.folder.name
 
-    def start(self, *arguments, address=None, stdin=subprocess.PIPE):
+    def start(self, *arguments, address=None, stdin=subprocess.PIPE, prefix=()):
         # `env` undoes what a shell or nohup may have done to the signals of the test.
-        command = ["env", "--default-signal", program("raftly-client"), "-deadline", str(TIMEOUT),
+        command = [*prefix, "env", "--default-signal", program("raftly-client"), "-deadline", str(TIMEOUT),
                    address or ",".join(self.cluster.addresses), *arguments]
         process = self.enterContext(subprocess.Popen(command, cwd=self.folder, stdin=stdin, stdout=subprocess.PIPE,
                                                      stderr=subprocess.STDOUT, text=True, errors="surrogateescape"))
@@ -129,6 +129,14 @@ class LockTest(CommandTest):
         for stdin, shared in ((subprocess.DEVNULL, False), (ends[1], True)):
             group = int(self.finish(self.locked("ps -o pgid= $$", stdin=stdin))[1])
             self.assertEqual(group == os.getpgrp(), shared)
+
+    def test_ctrl_c_reaches_a_command_that_leaves_the_foreground_group(self):
+        keyboard, terminal = [self.enterContext(open(fd, "wb", buffering=0)) for fd in os.openpty()]
+        holder = self.locked(f"exec timeout {3 * TIMEOUT} sh -c 'echo; exec sleep 1000'", stdin=terminal,
+                             prefix=["setsid", "--ctty"])
+        holder.stdout.readline()
+        self.assertTrue(eventually(lambda: keyboard.write(b"\3") and holder.poll() is not None))
+        self.assertEqual((holder.returncode, self.stored()), (130, {}))
 
 
 class ImportTest(CommandTest):
