@@ -94,6 +94,30 @@ class Advice(Machines):
         self.do(self.problem(1, "directory_lost")["command"])
         self.assertIn("`-join` may be outdated", self.problem(1, "not_acknowledging", "action")["action"])
 
+    def test_lost_directory_of_a_node_that_is_then_removed(self):
+        self.start_cluster()
+        self.wipe(3)
+        self.start(3, *USUAL)
+        self.problem(3, "directory_lost")
+        self.do(f"{MEMBER} remove node3")
+        self.assertIn("`member add`", self.problem(3, "held_back", "action")["action"])
+        self.do(f"{MEMBER} add node3 10.0.0.3:7001 10.0.0.3:8001")
+        self.await_voters(THREE)
+
+    def test_founders_that_have_tried_to_join_before(self):
+        for i in (2, 3):
+            self.start(i, JOIN)
+            self.wait_for(lambda: " serving " in self.log(i))
+            self.servers[i].terminate()
+            self.servers[i].wait()
+        for i in (1, 2, 3):
+            self.start(i, *USUAL)
+        self.assertIn("`-join`", self.problem(1, "no_leader", "action")["action"])
+        self.wipe(2, 3)
+        for i in (2, 3):
+            self.start(i, *USUAL)
+        self.await_voters(THREE)
+
     def test_two_lost_directories(self):
         five = right_addresses(1, 2, 3, 4, 5)
         for i in range(1, 6):

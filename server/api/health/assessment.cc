@@ -276,6 +276,11 @@ class Assessment {
                                       ReadableDuration(AgeOf(problem, leaderless_ms_)),
                                       Parenthesized(ReportOf(self)->peer_error), ".");
       problem.action = "Check that the nodes can reach each other's gRPC ports, and read their logs.";
+      const auto never_voted = [](const auto& one) {
+        return one.second->term == 0 && one.second->held_back_by.empty();
+      };
+      if (reports_.size() == seen_.nodes.size() && std::ranges::all_of(reports_, never_voted))
+        problem.action += " A node that once ran with `-join` helps to found a cluster only on a new data directory.";
       problem.docs = kNetworkDocs;
     } else {
       problem.title = "too few voters can store writes";

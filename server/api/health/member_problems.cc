@@ -40,6 +40,7 @@ MemberProblems::MemberProblems(const ClusterObservation& seen, const Reports& re
     : seen_(seen),
       reports_(reports),
       leader_id_(std::move(leader_id)),
+      leader_(leader),
       stored_(BuildMembers(seen.configuration, seen.members)) {
   if (leader == nullptr) return;
   // This node may be the one that the leader's entries do not reach.
@@ -72,7 +73,8 @@ std::string MemberProblems::CommandToReplace(const NodeId& id, const Member& add
 
 std::optional<HealthProblem> MemberProblems::ExplainSilence(const NodeId& id) const {
   const Member& stored = stored_.nodes.at(id);
-  if (reports_.at(id)->lost_directory) {
+  // Nobody tells an empty node that it was removed.
+  if (reports_.at(id)->lost_directory && (leader_ == nullptr || leader_->peers.contains(id))) {
     HealthProblem problem{
         .kind = "directory_lost",
         .node = id,

@@ -28,6 +28,7 @@ class MemberProblems {
   const ClusterObservation& seen_;
   const Reports& reports_;
   const NodeId leader_id_;
+  const NodeReport* const leader_;
   Members stored_;
 };
 
