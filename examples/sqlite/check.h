@@ -45,7 +45,9 @@ inline bool Pause(raftly::Duration time, const std::stop_token& lost) {
 inline void CheckWhileLeading(raftly::Node& node, const SqlMachine& machine, const std::stop_token& lost) {
   const auto propose = [&](const std::string& command) -> std::string {
     while (Pause(kPauseBeforeCommand, lost)) {
-      if (const absl::StatusOr<std::string> result = node.Propose(command); result.ok()) return *result;
+      const absl::StatusOr<std::string> result = node.Propose(command);
+      if (result.ok()) return *result;
+      if (absl::IsInvalidArgument(result.status())) break;  // a huge key has made the command too large
     }
     return "";
   };
