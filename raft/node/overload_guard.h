@@ -4,6 +4,7 @@
 // Used only on the event loop of a node.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <deque>
@@ -28,11 +29,13 @@ class OverloadGuard {
 
   // `backlog` estimates how long the state machine needs for the entries that are in the log now.
   bool Admit(Time now, Duration timeout, Duration backlog) {
+    if (now >= refused_at_ + kCalmPeriod) longest_backlog_ = {};
     // The estimate is rough. So begin only if the proposal is bound to time out, but then make room for errors.
     const bool begins = !waiting_.empty() && now >= waiting_.front().at + kMinWait && backlog > timeout;
-    const bool continues = now < refused_at_ + kCalmPeriod && backlog > timeout / 2;
+    const bool continues = longest_backlog_ > timeout && backlog > timeout / 2;
     if (!begins && !continues) return true;
     refused_at_ = now;
+    longest_backlog_ = std::max(longest_backlog_, backlog);
     return false;
   }
 
@@ -44,6 +47,7 @@ class OverloadGuard {
 
   std::deque<Commit> waiting_;  // the commits that are not applied yet
   Time refused_at_ = Time::min();
+  Duration longest_backlog_{};  // of this overload, which does not concern proposals with a longer timeout
 };
 
 }  // namespace raftly

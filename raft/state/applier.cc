@@ -42,17 +42,22 @@ void Applier::ApplyAll(std::vector<CommittedEntry>& entries, Time committed_at) 
   const absl::Status status = is_on_disk_ ? ApplyTogether(entries) : ApplyOneByOne(entries);
   if (!status.ok()) Fail(status);
   const Time end = environment_.loop.Now();
-  if (!entries.empty()) RecordEntryTime((end - begin) / std::ssize(entries));
+  if (!entries.empty()) RecordBatchTime({end - begin, std::ssize(entries)});
   observer_.OnEvent(BatchApplied{entries.size(), end - committed_at});
   --queued_batches_;
   PostNotification();
 }
 
-// Takes the median, because one batch may contain a pause, or only an entry of Raft itself.
-void Applier::RecordEntryTime(Duration time) {
-  std::array sorted = entry_times_ = {entry_times_[1], entry_times_[2], time};
-  std::ranges::sort(sorted);
-  entry_time_ = sorted[1];
+// Averages over entries, because large and tiny batches alternate under load. Leaves out the slowest batch, which may
+// contain a pause.
+void Applier::RecordBatchTime(BatchTime batch) {
+  *std::shift_left(batch_times_.begin(), batch_times_.end(), 1) = batch;
+  const BatchTime& slowest = *std::ranges::max_element(batch_times_, {}, &BatchTime::per_entry);
+  BatchTime sum;
+  for (const BatchTime& one : batch_times_) {
+    if (&one != &slowest) sum = {sum.time + one.time, sum.entries + one.entries};
+  }
+  entry_time_ = sum.per_entry();
 }
 
 // A state in memory can be compared with that of other nodes after every entry.

@@ -71,8 +71,15 @@ class Applier : public std::enable_shared_from_this<Applier> {
   bool compares_results() const { return compares_results_; }
 
  private:
+  struct BatchTime {
+    Duration time{};
+    int64_t entries = 0;
+
+    Duration per_entry() const { return entries == 0 ? Duration{} : time / entries; }
+  };
+
   void ApplyAll(std::vector<CommittedEntry>& entries, Time committed_at);
-  void RecordEntryTime(Duration time);
+  void RecordBatchTime(BatchTime batch);
   absl::Status ApplyOneByOne(std::span<CommittedEntry> entries);
   absl::Status SkipStoredEntries(std::span<CommittedEntry>& entries);
   absl::Status ApplyTogether(std::span<CommittedEntry> entries);
@@ -96,7 +103,7 @@ class Applier : public std::enable_shared_from_this<Applier> {
   std::atomic<uint64_t> applied_{0};
   ResultDigest results_;  // used only on the executor that applies entries
   DigestHistory digests_;
-  std::array<Duration, 3> entry_times_{};  // of the last batches; used only on the executor that applies entries
+  std::array<BatchTime, 4> batch_times_{};  // of the last batches; used only on the executor that applies entries
   std::atomic<Duration> entry_time_{};
   std::atomic<size_t> queued_batches_{0};
   Mutex mutex_;

@@ -4,6 +4,7 @@
 
 #include <deque>
 #include <map>
+#include <random>
 #include <tuple>
 
 #include "chaos/env/sim_disk.h"
@@ -36,7 +37,7 @@ class SlowMachine : public RawStateMachine, public Executor {
 
   std::string Apply(const Entry& entry) override {
     position_ = entry.position();
-    if (entry.data.empty()) return "";
+    if (entry.data.empty() || entry.data.view() == "free") return "";
     loop_.Advance(entry.data.view() == "pause" ? 3s : command_time_);
     ++commands;
     return "";
@@ -108,19 +109,22 @@ class Overload : public testing::TestWithParam<std::tuple<Duration, bool>> {
   }
 
   // Proposes a command after `delay`, and counts its result in `counts`.
-  void Propose(Host& host, Duration delay, Counts& counts, const std::string& command = "x") {
+  void Propose(Host& host, Duration delay, Counts& counts, const std::string& command = "x",
+               Duration timeout = kProposalTimeout) {
     ++open_;
-    loop_.PostAt(loop_.Now() + delay, [this, &host, &counts, command] {
-      host.node.Propose(command, loop_.Now() + kProposalTimeout,
-                        [this, &counts](const absl::StatusOr<Applied>& result) {
-                          ++counts[result.status().code()];
-                          --open_;
-                        });
+    loop_.PostAt(loop_.Now() + delay, [this, &host, &counts, command, timeout] {
+      const Time deadline = loop_.Now() + timeout;
+      host.node.Propose(command, deadline, [this, &counts, deadline](const absl::StatusOr<Applied>& result) {
+        // RaftNode answers a command that has reached the state machine even after its deadline.
+        ++counts[result.ok() && loop_.Now() > deadline ? Code::kDeadlineExceeded : result.status().code()];
+        --open_;
+      });
     });
   }
   void Offer(Host& host, int percent_of_capacity, Duration time, Counts& counts) {
-    for (Duration at{}; at < time; at += command_time_ * 100 / percent_of_capacity)
-      Propose(host, at - at % tick_, counts);
+    for (Duration at{}; at < time; at += command_time_ * 100 / percent_of_capacity / costly_one_in_)
+      Propose(host, at - at % tick_, counts,
+              std::uniform_int_distribution(1, costly_one_in_)(random_) == 1 ? "x" : "free");
   }
 
   Counts ExpectProgress(Host& host, int percent_of_capacity) {
@@ -130,14 +134,17 @@ class Overload : public testing::TestWithParam<std::tuple<Duration, bool>> {
     loop_.PostAt(loop_.Now() + 30s, [&] { after_30s = counts; });
     Propose(host, 30s + kProposalTimeout, last_write);
     RunUntilAnswered();
-    EXPECT_GE(after_30s[Code::kOk] - after_20s[Code::kOk], 10s / command_time_ / 2) << percent_of_capacity << " %";
+    EXPECT_GE(after_30s[Code::kOk] - after_20s[Code::kOk], 10s / command_time_ * costly_one_in_ / 2)
+        << percent_of_capacity << " %";
     EXPECT_EQ(last_write[Code::kOk], 1);
     EXPECT_GT(counts[Code::kResourceExhausted], 0);
     return counts;
   }
 
   const Duration command_time_ = std::get<Duration>(GetParam());
-  Duration tick_ = 1ns;  // the proposals of one tick arrive together
+  Duration tick_ = 1ns;    // the proposals of one tick arrive together
+  int costly_one_in_ = 1;  // the other commands cost nothing
+  std::minstd_rand random_;
   int64_t open_ = 0;
   ManualLoop loop_;
   InMemNetwork network_{
@@ -166,6 +173,24 @@ TEST_P(Overload, ProposalsThatArriveInGroupsKeepSucceeding) {
 
 TEST_P(Overload, ProposalsThroughAFollowerKeepSucceeding) {
   for (const int percent : {200, 1000}) ExpectProgress(follower_, percent);
+}
+
+TEST_P(Overload, ProposalsKeepSucceedingAmongCommandsThatCostNothing) {
+  for (const int one_in : {3, 6}) {
+    costly_one_in_ = one_in;
+    ExpectProgress(leader_, 200);
+  }
+}
+
+TEST_P(Overload, ShortTimeoutOfOneClientGetsNoOtherClientRefused) {
+  Counts counts, impatient;
+  // These two keep the backlog above half of the timeout for a while.
+  Offer(leader_, 95, 10s, counts);
+  Offer(leader_, 100, 3s, counts);
+  for (Duration at{}; at < 10s; at += 1s) Propose(leader_, at, impatient, "free", 500ms);
+  RunUntilAnswered();
+  EXPECT_GT(impatient[Code::kResourceExhausted], 0);
+  EXPECT_THAT(counts, testing::ElementsAre(testing::Key(Code::kOk)));
 }
 
 TEST_P(Overload, BurstOnAnIdleNodeIsNotRefused) {
