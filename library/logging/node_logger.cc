@@ -172,6 +172,7 @@ void NodeLogger::On(const OldCopyFound& event) {
 
 void NodeLogger::OnMembersChanged(const Members& members) {
   std::erase_if(links_, [&](const auto& link) { return !members.nodes.contains(link.first); });
+  if (!members_) logged_configuration_ = members.configuration;
   if (!std::exchange(members_, members) && !members.nodes.empty()) WarnOfIgnoredSettings();
 }
 
@@ -286,6 +287,7 @@ bool NodeLogger::ShouldSuppress(const ElectionStarted& event) {
 }
 
 void NodeLogger::LogEvent(const ElectionStarted& event) {
+  election_reason_ = event.reason;
   if (ShouldSuppress(event) || leader_damper_.flapping()) return;
   const bool pre_vote = event.role == Role::kPreCandidate;
   const char* reason = ReasonOf(event.reason);
@@ -301,10 +303,13 @@ void NodeLogger::LogEvent(const RoleChanged& event) {
   const bool campaign =
       event.to == Role::kPreCandidate || event.to == Role::kCandidate || event.reason == RoleReason::kHigherTerm;
   if ((campaign && search_.suppressed) || leader_damper_.flapping()) return;
+  // The core reacts to a crash of the leader by cutting its timeout short.
+  const bool is_early =
+      event.reason == RoleReason::kElectionTimeout && election_reason_ == ElectionReason::kLeaderFailureSuspected;
   log_.Info("role changed", {{"from", std::string(ToString(event.from))},
                              {"to", std::string(ToString(event.to))},
                              {"term", Number(event.term)},
-                             {"reason", std::string(ToString(event.reason))}});
+                             {"reason", std::string(is_early ? ReasonOf(election_reason_) : ToString(event.reason))}});
 }
 
 void NodeLogger::LogEvent(const LeaderChanged& event) {

@@ -110,6 +110,7 @@ class NodeLogger : public NodeObserver {
     bool suppressed = false;  // if true, no log messages are printed about the start of the current election
   };
   Search search_;
+  ElectionReason election_reason_ = ElectionReason::kTimeout;  // of the latest campaign
   Configuration logged_configuration_;
   std::optional<Members> members_;
   // Limits the log lines about rejected messages, because a faulty peer could cause any number of them.

@@ -51,6 +51,7 @@ class NodeLoggerTest : public testing::Test {
   }
   void Recovers(const Wal::OpenResult& opened) { logger_.OnRecovered(opened, {}); }
   void Refuses(const Overloaded& event) { logger_.OnEvent(event); }
+  void HasMembers(const Members& members) { logger_.OnMembersChanged(members); }
   void After(Duration duration) { now_ += duration; }
   void Happens(const CoreEvent& event) { logger_.OnEvent(RaftEvent{now_, event}); }
   void CallFails(const NodeId& peer, const absl::Status& why) {
@@ -232,6 +233,28 @@ TEST_F(NodeLoggerTest, OverloadIsLoggedOncePerMinute) {
     Refuses({1300, 2ms});
   }
   EXPECT_THAT(Lines(), ElementsAre(HasSubstr("waiting_entries=1300 us_per_entry=2000"), HasSubstr("overloaded")));
+}
+
+TEST_F(NodeLoggerTest, CampaignAfterACrashOfTheLeaderIsNotCalledATimeout) {
+  Happens(ElectionStarted{Role::kPreCandidate, Term{2}, ElectionReason::kLeaderFailureSuspected, "b"});
+  Happens(RoleChanged{Role::kFollower, Role::kPreCandidate, Term{1}, RoleReason::kElectionTimeout});
+  EXPECT_THAT(Lines(), ElementsAre(HasSubstr("seems to have stopped"), HasSubstr("seems to have stopped")));
+}
+
+TEST_F(NodeLoggerTest, ConfigurationThatTheNodeStartedWithIsNoChange) {
+  Members members;
+  members.configuration.voters = {"a", "b"};
+  const auto appends_configuration = [&] {
+    ConfigurationChanged event;
+    event.configuration = members.configuration;
+    HasMembers(members);
+    Happens(event);
+    return Lines();
+  };
+  HasMembers(members);
+  EXPECT_THAT(appends_configuration(), IsEmpty());
+  members.configuration.learners = {"c"};
+  EXPECT_THAT(appends_configuration(), ElementsAre(HasSubstr("configuration changed")));
 }
 
 }  // namespace
