@@ -160,7 +160,7 @@ class Shrinker {
     for (size_t i = 0; i < passes.size(); ++i) {
       passes_percent_ = 100 * i / passes.size();
       // In a random run, a single pass could use up all work, and keep the later passes from running.
-      pass_work_limit_ = now().swarm ? std::min(work_ + limits_.work / 5, limits_.work) : limits_.work;
+      pass_work_limit_ = now().swarm ? work_ + (limits_.work - std::min(work_, limits_.work)) / 5 : limits_.work;
       (this->*passes[i])();
     }
   }

@@ -28,18 +28,21 @@ struct FailingSeed {
   Experiment experiment;
 };
 
-std::optional<FailingSeed> FirstFailingSeed(const std::vector<std::string>& off, uint64_t seeds) {
+std::optional<FailingSeed> FirstFailingSeed(const std::vector<std::string>& off, uint64_t seeds,
+                                            Verdict ignored = Verdict::kPassed) {
   SimulationOptions options;
   for (const std::string& name : off) EXPECT_TRUE(DisableProtection(name, options.protections)) << name;
   for (; options.seed <= seeds; ++options.seed) {
     const SimulationResult result = RunSimulation(options);
-    if (result.verdict != Verdict::kPassed) return FailingSeed{result, ExperimentOf(options, result.simulated)};
+    if (result.verdict != Verdict::kPassed && result.verdict != ignored)
+      return FailingSeed{result, ExperimentOf(options, result.simulated)};
   }
   return std::nullopt;
 }
 
+// Looks for a violation of safety. A stale read needs check_quorum to be off, which by itself stalls some seeds.
 Experiment FailingExperiment(const std::vector<std::string>& off) {
-  return FirstFailingSeed(off, 100).value().experiment;
+  return FirstFailingSeed(off, 100, Verdict::kLiveness).value().experiment;
 }
 
 // The page "Find a bug" shows these figures.
