@@ -105,14 +105,16 @@ class Advice(Machines):
         self.await_voters(THREE)
 
     def test_founders_that_have_tried_to_join_before(self):
-        for i in (2, 3):
+        def remembers_joining(i):
             self.start(i, JOIN)
             self.wait_for(lambda: " serving " in self.log(i))
-            self.servers[i].terminate()
-            self.servers[i].wait()
+            self.stop(i)
+            return "may_vote=false" in self.log(i)
+
+        self.wait_for(lambda: remembers_joining(2) and remembers_joining(3))
         for i in (1, 2, 3):
             self.start(i, *USUAL)
-        self.assertIn("`-join`", self.problem(1, "no_leader", "action")["action"])
+        self.wait_for(lambda: "`-join`" in self.problem(1, "no_leader", "action")["action"])
         self.wipe(2, 3)
         for i in (2, 3):
             self.start(i, *USUAL)
