@@ -54,7 +54,7 @@ class LogEndTest : public ::testing::Test {
     const auto repair = Repair();
     EXPECT_FALSE(repair->may_have_forgotten());
     EXPECT_EQ(repair->hard_state(), Vote(1, "a"));
-    EXPECT_EQ(repair->fragments().back().last(), (LogPosition{{1}, {last}}));
+    EXPECT_EQ(repair->last_before_repair(), (LogPosition{{1}, {last}}));
   }
 
   FaultyFiles files_;
@@ -301,6 +301,50 @@ TEST_F(BatchCopyTest, DamageBeforeTheBatchIsCorruptionWithOrWithoutTheCopy) {
   ExpectRepairUpTo(3);
   TearCopy();
   ExpectRepairUpTo(3);
+}
+
+class HeaderlessSegmentTest : public BatchCopyTest {
+ protected:
+  HeaderlessSegmentTest() { options_.segment_bytes = 4000; }
+
+  static std::string Segment(uint64_t first) { return wal::SegmentPath(kDirectory, {first}); }
+  void EraseHeader(const std::string& path) { files_.Put(path, files_.Contents(path).replace(0, 100, 100, '\0')); }
+};
+
+TEST_F(HeaderlessSegmentTest, IntactBatchSurvivesDamageToItsCopy) {
+  WriteAndCrash(7);
+  ASSERT_TRUE(LastBatchHasACopy());
+  TearCopy();
+  EraseHeader(Segment(5));
+  ExpectRepairUpTo(7);
+  ASSERT_TRUE(Repair()->Finish().ok());
+  EXPECT_EQ(Open(files_, options_).entries.size(), 7u);
+}
+
+TEST_F(HeaderlessSegmentTest, IntactVoteSurvivesDamageToItsCopy) {
+  WriteAndCrash(6);
+  ASSERT_TRUE(Store(*Open(files_, options_).log, Vote(2, "candidate"), {}).ok());
+  ASSERT_TRUE(LastBatchHasACopy());
+  Flip(kEndFile, NewestSlot() + wal::kLogEndHeadBytes);
+  EraseHeader(Segment(5));
+  EXPECT_EQ(Repair()->hard_state(), Vote(2, "candidate"));
+}
+
+TEST_F(HeaderlessSegmentTest, InterruptedWriteCostsNoVote) {
+  WriteAndCrash(7);
+  TearCopy();
+  Flip(Segment(5), files_.Contents(Segment(5)).rfind("xxx"));
+  EraseHeader(Segment(5));
+  ExpectRepairUpTo(6);
+}
+
+TEST_F(HeaderlessSegmentTest, EarlierSegmentIsNotTakenForTheLastOne) {
+  WriteAndCrash(11);
+  TearCopy();
+  ASSERT_FALSE(files_.Contents(Segment(9)).empty());
+  ASSERT_TRUE(files_.Remove(Segment(9)).ok());
+  EraseHeader(Segment(5));
+  ExpectRepairUpTo(10);
 }
 
 TEST_F(BatchCopyTest, IntactBatchIsNotWrittenAgain) {

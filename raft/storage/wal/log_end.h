@@ -22,6 +22,7 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -42,12 +43,22 @@ struct LogEnd {
   std::string batch = {};  // a copy of the bytes before `offset`, if the segment itself may lack them
 };
 
+// What an intact head says about its copy, which is torn or damaged.
+struct LostCopy {
+  uint32_t size = 0;
+  uint32_t checksum = 0;
+
+  // Whether it was the copy of `end.summary` and `end.batch`.
+  bool Matches(const LogEnd& end) const;
+};
+
 // The contents of raft.end, as recovery finds them.
 struct RecordedEnd {
   std::optional<LogEnd> newest;  // the later one of the valid records, if there is any
   int slot = 0;                  // the slot that holds `newest`
   // DataLoss if a record is missing, corrupt or unreadable. The log may then have been acknowledged beyond `newest`.
   absl::Status damage;
+  std::vector<LostCopy> lost_copies = {};
 };
 
 std::string LogEndPath(const std::string& directory);
