@@ -43,7 +43,7 @@ struct LogEnd {
   std::string batch = {};  // a copy of the bytes before `offset`, if the segment itself may lack them
 };
 
-// What an intact head says about its copy, which is torn or damaged.
+// The size and checksum of a torn or damaged copy, from the intact head of its slot.
 struct LostCopy {
   uint32_t size = 0;
   uint32_t checksum = 0;
