@@ -47,7 +47,7 @@ class OverloadGuard {
 
   std::deque<Commit> waiting_;  // the commits that are not applied yet
   Time refused_at_ = Time::min();
-  Duration longest_backlog_{};  // of this overload, which does not concern proposals with a longer timeout
+  Duration longest_backlog_{};  // in this overload; proposals with a longer timeout are not refused
 };
 
 }  // namespace raftly

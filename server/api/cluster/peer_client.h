@@ -35,8 +35,7 @@ class PeerClientInterface {
   // behalf the request is made. The rest of the request is sent unchanged. Fails if the response is too large, or if
   // it is still incomplete shortly after `timeout`.
   virtual PeerResponse Call(const NodeId& peer, const HttpRequest& request, std::chrono::milliseconds timeout) = 0;
-  // Like Call, but uses the given address instead of the peer's stored one. The default is for clients without
-  // addresses.
+  // Like Call, but uses the given address instead of the peer's stored one. The default ignores the address.
   virtual PeerResponse CallAt(const NodeId& peer, const Address&, const HttpRequest& request,
                               std::chrono::milliseconds timeout) {
     return Call(peer, request, timeout);
