@@ -22,7 +22,7 @@ bool IsFromNetwork(const absl::StatusOr<Reply>& result) { return result.ok() || 
 class NetworkProxy::Links {
  public:
   void CountRequest(const NodeId& from, const NodeId& to, const Request& request) {
-    const bool vote = IsVoteOrInquiry(request);
+    const bool vote = std::holds_alternative<VoteRequest>(request);
     const bool append =
         std::holds_alternative<AppendRequest>(request) || std::holds_alternative<InstallSnapshotRequest>(request);
     if (!vote && !append) return;

@@ -272,6 +272,12 @@ TEST_F(NetworkProxyTest, CountsTrafficPerDirectedLink) {
                                              LinkTraffic{.from = "b", .to = "a", .votes = 1}));
 }
 
+TEST_F(NetworkProxyTest, InquiryIsNotCountedAsAVote) {
+  a.Install("a", "b", Drop{});
+  a.proxy.Call("b", Inquiry{.from = "a"}, 1s, answers.Callback());
+  EXPECT_THAT(a.proxy.traffic(), ElementsAre(LinkTraffic{.from = "a", .to = "b", .losses = 1}));
+}
+
 TEST_F(NetworkProxyTest, InventedNodeNamesDoNotExceedTheLinkLimit) {
   for (size_t i = 0; i < 2 * NetworkProxy::kMaxLinks; ++i) {
     a.proxy.Call("b", Vote("stranger" + std::to_string(i)), 1s, answers.Callback());
