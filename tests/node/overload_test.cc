@@ -94,8 +94,13 @@ class Overload : public testing::TestWithParam<std::tuple<Duration, bool>> {
     ASSERT_EQ(leader_.node.status().role, Role::kLeader);
   }
   void TearDown() override {
-    for (Host* host : {&leader_, &follower_}) host->node.Stop([] {});
-    loop_.Advance(1min);
+    int stopped = 0;
+    for (Host* host : {&leader_, &follower_}) host->node.Stop([&] { ++stopped; });
+    // A node stops only after the tasks of its state machine.
+    while (stopped < 2) {
+      loop_.Advance(1ms);
+      for (Host* host : {&leader_, &follower_}) host->machine.RunTask();
+    }
   }
 
   // Only the leader's state machine runs, because it alone answers proposals.
