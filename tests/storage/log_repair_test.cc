@@ -346,6 +346,45 @@ TEST_F(LogRepairTest, CorruptMarkerWithinATermNeedsNoPeer) {
   EXPECT_EQ(Open(files_, WithEnd()).entries, six_);
 }
 
+TEST_F(LogRepairTest, EntryBetweenTwoCorruptMarkersNeedsNoPeer) {
+  WriteSix();
+  const std::string intact = files_.Contents(kLog);
+  for (uint64_t back = 1; back <= wal::kMarkerRecordBytes; ++back) {
+    std::string bytes = intact;
+    for (const Entry& entry : {six_[1], six_[2]}) bytes[intact.find(Record(entry)) - back] ^= 1;
+    files_.Put(kLog, bytes);
+    ASSERT_TRUE(Repair()->complete()) << back;
+  }
+  ASSERT_TRUE(Repair()->Finish().ok());
+  EXPECT_EQ(Open(files_, WithEnd()).entries, six_);
+}
+
+TEST_F(LogRepairTest, CorruptEntryWithTheLengthOrTypeOfAMarkerIsNoMarker) {
+  // The inner record begins where a marker would end.
+  const std::string padding(wal::kMarkerRecordBytes - Record(six_[1]).find("two"), ' ');
+  const Entry outer = E(2, 2, padding + Record(E(2, 2, "inner")));
+  ASSERT_TRUE(Store(*Open(files_, WithEnd()).log, Vote(2, "a"), {six_[0], outer, six_[2]}).ok());
+  const std::string intact = files_.Contents(kLog), marker = Record(wal::Marker{});
+  for (uint64_t at = wal::kMagicInMarkerRecord - 2; at < wal::kMagicInMarkerRecord; ++at) {
+    std::string bytes = intact;
+    bytes[intact.find(Record(outer)) + at] = marker[at];
+    files_.Put(kLog, bytes);
+    EXPECT_FALSE(Repair()->complete()) << at;
+  }
+}
+
+TEST_F(LogRepairTest, CorruptVoteWithTheLengthAndTypeOfAMarkerIsNoMarker) {
+  const std::string candidate(wal::kMarkerRecordBytes + 1 - Record(Vote(4, "c")).size(), 'c');
+  WriteSix();
+  ASSERT_TRUE(Store(*Open(files_, WithEnd()).log, Vote(4, candidate), {E(7, 4)}).ok());
+  Write(*Open(files_, WithEnd()).log, {E(8, 4)});
+  std::string bytes = files_.Contents(kLog);
+  bytes.at(bytes.find(Record(Vote(4, candidate))) + 4) = static_cast<char>(wal::RecordType::kMarker);
+  files_.Put(kLog, bytes);
+  ASSERT_TRUE(files_.Remove(wal::LogEndPath(kDirectory)).ok());
+  EXPECT_TRUE(Repair()->may_have_forgotten());
+}
+
 TEST_F(LogRepairTest, LogOfAnotherProgramIsRejected) {
   files_.Put(kLog, Golden("go.wal.hex"));
   EXPECT_THAT(Rejection(), HasSubstr("another program wrote this log"));
