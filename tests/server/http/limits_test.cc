@@ -158,7 +158,12 @@ TEST_F(HttpLimits, RequestThatDoesNotFitIntoMemoryGets503) {
 
 TEST_F(HttpLimits, IdleConnectionsCountTowardsMemory) {
   Start({.max_memory_bytes = 40'000});
-  EXPECT_TRUE(Open(20, kGreedy, "/empty")[0]->AwaitEnd());
+  // Four connections fit. They need not be the newest: the server closes the largest one first, and that can be the one
+  // whose request it has just answered. A connection that is closing may still answer one request.
+  const auto clients = Open(20, kGreedy, "/empty");
+  for (const Client& client : clients) Status(client, "/empty");
+  const auto is_open = [](const Client& client) { return Status(client, "/empty") == 200; };
+  EXPECT_EQ(std::count_if(clients.begin(), clients.end(), is_open), 4);
 }
 
 TEST_F(HttpLimits, BodyIsFreedWhenResponseOrStreamStarts) {
