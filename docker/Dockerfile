@@ -9,11 +9,11 @@ WORKDIR /src
 COPY tools/deps.sh tools/
 RUN tools/deps.sh server && rm -rf /var/lib/apt/lists/*
 COPY . .
-# The number of parallel compilers. By default, it depends on the processors and the available memory.
+# The most compilers that run at once, if the memory allows it. The default is one per processor.
 ARG JOBS=
 # The dashboard comes from the committed folder web/dist, so the build needs no Node.js.
 RUN cmake --preset release \
- && cmake --build build/release --parallel "${JOBS:-$(docker/compilers.sh)}" \
+ && cmake --build build/release --parallel "$(tools/compilers.sh "$JOBS")" \
       --target raftly-server raftly-client raftly-sim raftly-lab \
  && mkdir -p /out/bin && cd build/release/bin \
  && for binary in raftly-server raftly-client raftly-sim raftly-lab; do strip -o /out/bin/$binary $binary; done

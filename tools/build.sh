@@ -1,6 +1,7 @@
 #!/bin/bash
 # Installs missing packages, then configures and builds a preset: build.sh <preset> <jobs> [target...]. Without targets
 # it builds everything. CMake's output is shown only if it fails. For the release preset, updates the links in bin/.
+# Runs fewer than <jobs> compilers if the memory requires it.
 #
 # RAFTLY_PORTABLE=ON selects the system calls that macOS uses (base/os/os.h).
 set -eo pipefail
@@ -58,6 +59,15 @@ done
 groups=(build ${with_server:+server} ${with_tests:+test})
 tools/deps.sh "${groups[@]}"
 
+# This follows the output of apt, which would push it off the screen.
+if [[ $preset == release && ! -e build/release/bin/${1:-core_test} ]]; then
+  case ${1:-all} in
+    all) echo 'The first build of everything takes 10 to 20 minutes on two cores.' ;;
+    raftly-server) echo 'The first build takes 3 to 6 minutes on two cores.' ;;
+    raftly-*) echo 'The first build takes 1 to 4 minutes on two cores.' ;;
+  esac
+fi
+
 options=("-DRAFTLY_ENVIRONMENT:INTERNAL=$environment" "-DRAFTLY_PORTABLE=${RAFTLY_PORTABLE:-OFF}")
 if [[ -n $environment ]]; then
   # The compiler of a conda environment must not get the system's libraries.
@@ -96,7 +106,8 @@ if ! { [[ -e $cache ]] && configure; } && ! configure; then
     tools/deps.sh --without-root >&2
   exit 1
 fi
-tools/with_dots.sh cmake --build "build/$preset" --parallel "$jobs" ${1:+--target "$@"}
+compilers=$(tools/compilers.sh "$jobs")
+NINJA_STATUS=${NINJA_STATUS:-'[%f/%t, %e s] '} cmake --build "build/$preset" --parallel "$compilers" ${1:+--target "$@"}
 
 [[ $preset == release ]] || exit 0
 mkdir -p bin

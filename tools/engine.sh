@@ -39,7 +39,7 @@ fetch_abseil() (
 # compile NAME [CMAKE OPTION...] builds the engine in build/engine/NAME.
 compile() {
   quietly cmake -S lab/engine -B "$out/$1" -G Ninja "${@:2}"
-  cmake --build "$out/$1" --parallel "$jobs"
+  cmake --build "$out/$1" --parallel "$(tools/compilers.sh "$jobs")"
 }
 
 compile_module() {

@@ -71,7 +71,7 @@ tools/deps.sh server test fuzz
 mkdir -p $build/logs $build/findings
 jobs=${JOBS:-$(nproc)}
 cmake --preset fuzz >"$build/configure.log" 2>&1 || { cat "$build/configure.log" >&2; exit 1; }
-cmake --build $build --parallel "$jobs" --target fuzzers
+cmake --build $build --parallel "$(tools/compilers.sh "$jobs")" --target fuzzers
 rm -rf $build/seeds && $build/bin/write_seeds $build/seeds
 
 if [[ ${1:-} == merge ]]; then

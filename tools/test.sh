@@ -8,18 +8,19 @@ cd "$(dirname "$0")/.." || exit
 
 preset=$1 build=build/$1 jobs=$2
 shift 2
+tools/build.sh "$preset" "$jobs" || { echo '0 passed, 1 failed'; exit 1; }
+
 case "$preset$*" in
-  release) minutes='12 to 24 minutes to build, 4 to 9 for the tests' ;;
-  release*) minutes='12 to 24 minutes to build, 2 to 4 for the tests' ;;
-  *) minutes='several times as long as make test' ;;
+  release) minutes='4 to 9 minutes' ;;
+  release*) minutes='2 to 4 minutes' ;;
+  *) minutes='several times as long as with make test' ;;
 esac
 if [[ $(uname) == Linux ]]; then
-  echo 'Building, then running all tests but those of the dashboard (tools/web.sh test).'
+  echo 'Running all tests but those of the dashboard (tools/web.sh test).'
   echo "Time on two idle cores: $minutes."
 else
-  echo 'Building, then running tests/core, tests/chaos and tests/scenarios.'
+  echo 'Running tests/core, tests/chaos and tests/scenarios.'
 fi
-tools/build.sh "$preset" "$jobs" || { echo '0 passed, 1 failed'; exit 1; }
 
 reports=$PWD/$build/test-reports
 failures=$build/Testing/Temporary/LastTestsFailed.log

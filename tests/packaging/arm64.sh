@@ -67,7 +67,7 @@ tools/build.sh release "$jobs" raftly-server raftly-client raftly-sim
 echo 'Building for arm64'
 quietly cmake --preset release -B build/arm64 --toolchain "$PWD/tests/packaging/arm64.cmake" \
   -DCMAKE_CXX_COMPILER=aarch64-linux-gnu-g++ "$@"
-cmake --build build/arm64 --parallel "$jobs" --target raftly-server raftly-sim
+cmake --build build/arm64 --parallel "$(tools/compilers.sh "$jobs")" --target raftly-server raftly-sim
 write_launchers
 
 traces bin/raftly-sim >build/arm64/x86-64.trace

@@ -256,6 +256,15 @@ class SubdirectoryTest(ProjectTest):
         self.assertEqual(self.build_with("core", *only(set())), {"raftly_core.dir"})
         self.assert_core_example_works(self.home / "build/program")
 
+    def test_warnings_of_the_project_do_not_apply_to_raftly_and_no_compile_commands_appear(self):
+        source = shutil.copytree(ROOT / "tests/packaging/subdirectory", self.home / "source")
+        (source / "main.cc").touch()
+        (source / "raftly").symlink_to(ROOT)
+        run("cmake", "-S", source, "-B", self.home / "build", "-GNinja", "-DCOMPONENT=core", *only(set()),
+            "-DCMAKE_CXX_FLAGS=-Wall -Wextra -Wconversion -Wpadded -Werror")
+        run("ninja", "-C", self.home / "build", "raftly_core")
+        self.assertFalse((self.home / "build/compile_commands.json").exists())
+
     def test_only_linked_libraries_are_compiled(self):
         compiled = self.build_with("client")
         parts = ("address", "client", "http_client", "json", "os", "tls", "url")

@@ -11,13 +11,14 @@ import unittest
 from support import ROOT, main
 
 # The scripts behind make build, cluster, test, scenario, sim, lab, bench, install and docker-up.
-FIRST_SCRIPTS = [ROOT / "tools" / f"{name}.sh" for name in ("build", "certificates", "cluster", "deps", "docker", "test", "with_dots")]
+FIRST_SCRIPTS = [ROOT / "tools" / f"{name}.sh"
+                 for name in ("build", "certificates", "cluster", "compilers", "deps", "docker", "test", "with_dots")]
 FIRST_SCRIPTS += [ROOT / "packaging/manuals" / name for name in ("generate.sh", "candidates.sh", "completion.bash")]
 WITHOUT_ROOT = "conda env create -f environment.yml"
 NOT_ON_MACOS = {
     "bash 4": r"\b(mapfile|readarray|coproc)\b|(declare|local) -[Ang]|\[-\d\]|\$\{\w+(\^|,|@[A-Z])|\|&|&>>|;;&|wait -n",
     "set -u, which rejects empty arrays in bash 3": r"^set -\w*u",
-    "a GNU program": r"(^|[;|&(]\s*|\$\()\s*(setsid|timeout|nproc|realpath|tac)\b",
+    "a GNU program": r"(^|[;|&(]\s*|\$\()\s*(setsid|timeout|nproc(?!.*getconf)|realpath|tac)\b",
     "a GNU option": r"\bsed\b.*(\\[|+?]| -[ir] )|\b(cp|rm|mv|ls|ln|sort|head|tail|grep|find|mktemp)\b[^|;]* --\w|\bstat -c|readlink -f",
 }
 
@@ -105,7 +106,49 @@ class DependenciesTest(FakeSystemTest):
         self.assertNotRegex(command, "grpc|proto|httplib|prometheus|gtest")
 
 
+class CompilersTest(FakeSystemTest):
+    def compilers(self, jobs, available_mib=None, limit="max"):
+        files = {"sys/fs/cgroup/memory.max": limit}
+        if available_mib:
+            files["proc/meminfo"] = f"MemTotal: 99999999 kB\nMemAvailable:   {available_mib * 1024} kB"
+        for name, text in files.items():
+            (self.root / name).parent.mkdir(parents=True, exist_ok=True)
+            (self.root / name).write_text(f"{text}\n")
+        return int(self.call(f"compilers.sh {jobs} {self.root}").stdout)
+
+    def test_memory_of_the_machine_and_of_the_container_limits_the_compilers(self):
+        self.assertEqual(self.compilers(4, 64000), 4)
+        self.assertEqual(self.compilers(16, 5000), 3)
+        self.assertEqual(self.compilers(16, 64000, limit=4 << 30), 2)
+        self.assertEqual(self.compilers(16, 500), 1)
+
+    def test_macos_is_asked_for_its_memory_and_unknown_memory_is_no_limit(self):
+        self.assertEqual(self.compilers(16), 16)
+        self.add("sysctl", f'[ "$2" = hw.memsize ] && echo {8 << 30}')
+        self.assertEqual(self.compilers(16), 5)
+
+    def test_default_is_the_number_of_processors(self):
+        self.add("getconf", "echo 1")
+        self.assertEqual(self.call("compilers.sh").stdout, "1\n")
+        self.assertIn("JOBS must be a positive number", self.call("compilers.sh many").stderr)
+
+    def test_limit_applies_to_the_build_but_not_to_the_tests(self):
+        self.add("compilers.sh", "echo 3", "tools")
+        self.add("deps.sh", "true", "tools")
+        self.add("cmake ctest uname", 'echo "$@"')
+        self.assertRegex(self.call("test.sh dev 8").stdout, r"(?s)--build build/dev --parallel 3\n.*--parallel 8 ")
+
+
 class BuildTest(FakeSystemTest):
+    def test_only_a_first_build_names_its_time_and_does_so_after_the_installation(self):
+        self.add("cmake ln", "true")
+        self.add("deps.sh", "echo installing", "tools")
+        self.assertRegex(self.call("build.sh release 1 raftly-server").stdout, r"^installing\nThe first build takes")
+        (self.root / "build/release/bin").mkdir()
+        (self.root / "build/release/bin/raftly-server").touch()
+        self.assertNotIn("minutes", self.call("build.sh release 1 raftly-server").stdout)
+        self.assertIn("minutes", self.call("build.sh release 1").stdout)
+
     def test_old_cmake_is_refused_before_anything_is_installed(self):
         self.add("cmake", "echo cmake version 3.22.1")
         self.add("brew", "echo installing")
