@@ -2,6 +2,7 @@
 // macOS and cannot run on Linux.
 #include <fcntl.h>
 #include <netinet/in.h>
+#include <poll.h>
 #include <pthread.h>
 #include <sys/ioctl.h>
 #include <sys/resource.h>
@@ -10,7 +11,9 @@
 #include <algorithm>
 #include <cerrno>
 #include <climits>
+#include <csignal>
 #include <filesystem>
+#include <fstream>
 #include <string_view>
 
 #include "base/os/os.h"
@@ -19,10 +22,14 @@
 #include <mach-o/dyld.h>
 #include <netinet/tcp.h>
 #include <pthread/qos.h>
+#include <sys/event.h>
 #include <sys/mount.h>
+#include <sys/proc.h>
+#include <sys/sysctl.h>
 #else
 #include <linux/fs.h>
 #include <linux/tcp.h>
+#include <sys/syscall.h>
 #include <sys/vfs.h>
 #endif
 
@@ -37,7 +44,56 @@ uint64_t HardDescriptorLimit() {
   return limit.rlim_max;
 }
 
+#ifdef __APPLE__
+
+// Returns a descriptor that becomes readable when the process ends.
+int OpenProcess(pid_t pid) {
+  const int queue = kqueue();
+  struct kevent exit {};
+  EV_SET(&exit, pid, EVFILT_PROC, EV_ADD, NOTE_EXIT, 0, nullptr);
+  if (queue < 0 || kevent(queue, &exit, 1, nullptr, 0, nullptr) == 0) return queue;
+  close(queue);
+  return -1;
+}
+
+bool IsZombie(pid_t pid) {
+  int name[] = {CTL_KERN, KERN_PROC, KERN_PROC_PID, pid};
+  kinfo_proc info{};
+  size_t size = sizeof info;
+  return sysctl(name, 4, &info, &size, nullptr, 0) == 0 && info.kp_proc.p_stat == SZOMB;
+}
+
+#else
+
+int OpenProcess(pid_t pid) { return static_cast<int>(syscall(SYS_pidfd_open, pid, 0)); }
+
+// The state is that of the main thread, which may end before the others.
+bool IsZombie(pid_t pid) {
+  std::ifstream status("/proc/" + std::to_string(pid) + "/status");
+  bool main_thread_ended = false;
+  for (std::string line; std::getline(status, line);) {
+    if (line.starts_with("State:\tZ")) main_thread_ended = true;
+    if (line == "Threads:\t1") return main_thread_ended;
+  }
+  return false;
+}
+
+#endif
+
 }  // namespace
+
+ProcessWatch::ProcessWatch(pid_t pid) : pid_(pid), fd_(OpenProcess(pid)) {}
+
+ProcessWatch::~ProcessWatch() {
+  if (fd_ >= 0) close(fd_);
+}
+
+bool ProcessWatch::Ended() {
+  if (ended_) return true;
+  pollfd process{.fd = fd_, .events = POLLIN, .revents = 0};
+  ended_ = fd_ >= 0 ? poll(&process, 1, 0) > 0 : (kill(pid_, 0) != 0 && errno == ESRCH) || IsZombie(pid_);
+  return ended_;
+}
 
 #ifdef __APPLE__
 

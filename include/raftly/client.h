@@ -191,6 +191,9 @@ class HeldLease {
   //
   // The lease can end right after this function has returned false, so protect the work with a fencing token too.
   bool may_be_lost() const;
+  // How long may_be_lost stays false without another keep-alive, unless the lease is revoked. Zero if it is true. Use
+  // it to stop work that needs time to end.
+  std::chrono::milliseconds time_left() const;
 
  private:
   friend class Client;

@@ -107,8 +107,16 @@ absl::Status StoreTtl(const std::string& value, ClientCommand& command) {
   return absl::OkStatus();
 }
 
+absl::Status StoreWait(const std::string& value, ClientCommand& command) {
+  double seconds = 0;
+  if (!absl::SimpleAtod(value, &seconds) || !(seconds >= 0 && seconds <= 31'536'000))
+    return ExpectedError("0 to 31536000 seconds");
+  command.wait = std::chrono::milliseconds(std::llround(seconds * 1000));
+  return absl::OkStatus();
+}
+
 absl::Status StoreLimit(const std::string& value, ClientCommand& command) {
-  const bool good = absl::SimpleAtoi(value, &command.limit) && command.limit >= 1 && command.limit <= 1000;
+  const bool good = absl::SimpleAtoi(value, &command.limit.emplace()) && command.limit >= 1 && command.limit <= 1000;
   return good ? absl::OkStatus() : ExpectedError("1 to 1000");
 }
 
@@ -149,6 +157,7 @@ FlagTable::Rows CommandFlags(ClientCommand& c, std::optional<Verb> verb) {
       {kPut, kDelete, kAdd, kAppend, kTransaction, kLeaseGrant, kLeaseRevoke});
   add("lease", Storing(StorePositive, c.lease), {kPut});
   add("ttl", Storing(StoreTtl, c), {kLock});
+  add("wait", Storing(StoreWait, c), {kLock});
   add("once", Storing(StoreBoolean, c.once, boolean), {kLeaseKeepAlive});
   add("stale", Storing(StoreBoolean, c.stale, boolean), {kGet, kList, kWatch});
   add("limit", Storing(StoreLimit, c), {kList});
@@ -403,7 +412,7 @@ absl::StatusOr<ClientCommand> ParseClientCommand(const std::vector<std::string>&
   if (absl::Status status = CheckTokenStaysSecret(command); !status.ok()) return status;
   // After an unset shell variable, the program must not become the lock's name.
   if (command.verb == Verb::kLock && (operands->size() < 2 || arguments[arguments.size() - operands->size()] != "--"))
-    return absl::InvalidArgumentError("expected lock NAME [-ttl SECONDS] -- COMMAND...");
+    return absl::InvalidArgumentError("expected lock NAME [FLAGS] -- COMMAND...");
   auto [_, min_operands, max_operands] = verb->second;
   if (command.from_stdin) min_operands = max_operands = 1;
   if (operands->size() < min_operands || operands->size() > max_operands) {
@@ -442,7 +451,8 @@ Keys:
                           put
   append KEY TEXT         append TEXT to a value; takes the conditions of put
   list [PREFIX] [-limit N] [-after KEY] [-values=false] [-all] [-stale]
-                          list keys in byte order: N (default 100), or all
+                          list keys in byte order: N (default 100), or all in
+                          pages of N (default 1000)
   watch [PREFIX] [-from INDEX] [-last-id ID] [-stale]
                           print a line for each new change until Ctrl-C; starts
                           now, at INDEX, or after the change ID (-json prints
@@ -455,11 +465,12 @@ Keys:
                           permanent
 
 Leases:
-  lock NAME [-ttl SECONDS] -- COMMAND...
-                          wait for the lock, run COMMAND, release the lock, and
-                          exit with the status of COMMAND; if the lease (default
-                          10 s) may be lost, end COMMAND and exit with 1; sets
-                          RAFTLY_LOCK_KEY and RAFTLY_LOCK_TOKEN for fencing
+  lock NAME [-ttl SECONDS] [-wait SECONDS] -- COMMAND...
+                          wait for the lock, and become COMMAND; the lock is
+                          held until COMMAND and the programs that it starts
+                          have ended; if the lease (default 10 s) may be lost,
+                          COMMAND gets TERM and then KILL; sets RAFTLY_LOCK_KEY
+                          and RAFTLY_LOCK_TOKEN for fencing
   lease grant SECONDS     create a lease with this time to live, and print its
                           id
   lease keep-alive ID [-once]
@@ -512,6 +523,7 @@ exit status
   6  the token is missing or unknown, or its role does not permit the request
   7  health: the cluster is degraded
   8  health: the cluster has a critical problem
+  75 lock: the lock was still held after the time of -wait
 )";
 
 std::string ClientUsage() { return kClientUsage; }

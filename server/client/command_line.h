@@ -64,7 +64,7 @@ struct ClientCommand {
   bool prefix = false;       // for delete: `key` is a prefix; an empty one also needs `all`
 
   std::string after = {};
-  int limit = 100;
+  std::optional<int> limit = {};
   bool values = true;
   bool all = false;
   std::optional<uint64_t> from = {};
@@ -74,6 +74,8 @@ struct ClientCommand {
   std::chrono::milliseconds ttl{0};       // lifetime of the lease that `lease grant` or `lock` creates
   bool once = false;                      // for `lease keep-alive`: renew the lease once, then exit
   std::vector<std::string> program = {};  // for `lock`: the program to run, and its arguments
+  // For `lock`: how long to wait for another holder. The default is forever.
+  std::optional<std::chrono::milliseconds> wait = {};
 
   // For `member` commands: the id of the node to act on. For the `leader` command: the id of the new leader, or empty
   // to let the current leader choose.

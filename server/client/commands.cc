@@ -130,6 +130,8 @@ ExitCode CodeOf(const absl::Status& status) {
       return ExitCode::kDone;
     case absl::StatusCode::kAborted:
       return ExitCode::kConditionFailed;
+    case absl::StatusCode::kAlreadyExists:
+      return ExitCode::kBusy;
     case absl::StatusCode::kDeadlineExceeded:
       return ExitCode::kUnknown;
     case absl::StatusCode::kUnauthenticated:
@@ -314,7 +316,7 @@ class Runner {
   absl::Status List(client::Client& client) {
     client::ListOptions options{.prefix = command_.key,
                                 .after = command_.after,
-                                .limit = command_.all ? 1000 : command_.limit,
+                                .limit = command_.limit.value_or(command_.all ? 1000 : 100),
                                 .values = command_.values,
                                 .stale = command_.stale};
     while (true) {
@@ -335,9 +337,9 @@ class Runner {
   }
 
   absl::Status Lock(client::Client& client) {
-    const auto status = RunWithLock(client, command_, [this](const absl::Status& error) { PrintError(error); });
-    if (status.ok()) code_ = static_cast<ExitCode>(*status);
-    return status.status();
+    const auto report = [this](const absl::Status& error) { return static_cast<int>(PrintError(error)); };
+    code_ = static_cast<ExitCode>(ExecWithLock(client, command_, report));
+    return absl::OkStatus();
   }
 
   absl::Status Import(client::Client& client) {

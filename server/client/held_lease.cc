@@ -68,6 +68,13 @@ class HeldLease::Impl {
     return loss_;
   }
 
+  std::chrono::milliseconds TimeLeft() {
+    MutexLock lock(mutex_);
+    const BootClock::time_point now = BootClock::now();
+    CheckExpiry();
+    return loss_.ok() ? std::chrono::ceil<std::chrono::milliseconds>(safe_until_ - now) : std::chrono::milliseconds(0);
+  }
+
   // Requires: the caller holds ForkSafeMutex().
   void MarkEnded(absl::string_view why) ABSL_NO_THREAD_SAFETY_ANALYSIS {
     if (loss_.ok()) loss_ = absl::NotFoundError(absl::StrCat("lease ", lease_.id, " has ended: ", why));
@@ -133,6 +140,10 @@ HeldLease::~HeldLease() {
 const Lease& HeldLease::lease() const { return impl_->lease(); }
 
 bool HeldLease::may_be_lost() const { return impl_->inherited() || !impl_->Loss().ok(); }
+
+std::chrono::milliseconds HeldLease::time_left() const {
+  return impl_->inherited() ? std::chrono::milliseconds(0) : impl_->TimeLeft();
+}
 
 absl::StatusOr<std::unique_ptr<HeldLease>> Client::HoldLease(uint64_t id, HeldLease::OnLost on_lost) {
   BootClock::time_point sent = BootClock::now();

@@ -59,6 +59,8 @@ absl::StatusOr<std::vector<client::Transaction>> ReadBatches(const std::string& 
 absl::StatusOr<size_t> ImportKeys(client::Client& client, const std::string& lines) {
   const auto batches = ReadBatches(lines);
   if (!batches.ok()) return batches.status();
+  // In a pipeline, empty input usually means that the export has failed.
+  if (batches->empty()) return absl::InvalidArgumentError("the input contains no keys; has the export failed?");
   size_t total = 0, written = 0;
   for (const client::Transaction& batch : *batches) total += batch.then.size();
   for (const client::Transaction& batch : *batches) {

@@ -10,7 +10,7 @@
 namespace raftly {
 
 // Checks all of `lines`, and then writes their keys in order, in batches. Returns the number of keys. An error says how
-// many were written.
+// many were written. Input without any key is an error.
 absl::StatusOr<size_t> ImportKeys(client::Client& client, const std::string& lines);
 
 }  // namespace raftly

@@ -1,10 +1,15 @@
+// This process becomes the command, so signals, terminals and exit statuses work as they do without a lock. A detached
+// process, the keeper, holds the lease. A socket pair links the two. The command inherits its end, as with flock(1), so
+// the keeper can also wait for the programs that the command has started.
 #include "server/client/lock.h"
 
-#include <spawn.h>
+#include <fcntl.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <atomic>
+#include <algorithm>
 #include <cerrno>
 #include <csignal>
 #include <cstring>
@@ -12,196 +17,43 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <thread>
+#include <tuple>
+#include <utility>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "base/os/os.h"
 #include "base/parse_number.h"
 #include "server/client/endpoints.h"
-
-extern char** environ;  // NOLINT(readability-redundant-declaration): macOS declares it in no header
 
 namespace raftly {
 namespace {
 
-constexpr std::chrono::milliseconds kLockPollInterval{10};
-constexpr std::chrono::seconds kKillAfter{2};
+using client::Clock;
+
+constexpr std::chrono::milliseconds kLockPollInterval{20};
+constexpr std::chrono::milliseconds kRewatchPause{500};
+// A keeper releases the lock just after its command has ended. Even `-wait 0` waits for that.
+constexpr std::chrono::milliseconds kMinLockWait{500};
+// Once the key is gone, the next holder may have begun, so the command has only this time between TERM and KILL.
+constexpr std::chrono::seconds kGraceWithoutKey{1};
+constexpr int kFirstLinkDescriptor = 10;  // shell scripts use the lower numbers without asking
 // The exit statuses that shells use.
-constexpr int kCannotExecute = 126, kNoSuchProgram = 127, kEndedBySignal = 128;
+constexpr int kCannotExecute = 126, kNoSuchProgram = 127;
 
-using Report = std::function<void(const absl::Status&)>;
-
-std::atomic<int> caught_signal = 0;
-// While this is true, Ctrl-C reaches the program by itself. Many programs would take a second one as "abort at once".
-std::atomic<bool> program_shares_terminal = false;
-
-void CatchSignals() {
-  struct sigaction action {};
-  action.sa_flags = SA_SIGINFO | SA_RESTART;
-  action.sa_sigaction = [](int number, siginfo_t* info, void*) {
-    const bool from_keyboard = (number == SIGINT || number == SIGQUIT) && info->si_code != SI_USER;
-    if (!from_keyboard || !program_shares_terminal) caught_signal = number;
-  };
-  for (const int number : {SIGINT, SIGTERM, SIGHUP, SIGQUIT, SIGUSR1, SIGUSR2}) {
-    struct sigaction before {};
-    sigaction(number, nullptr, &before);
-    if (before.sa_handler != SIG_IGN) sigaction(number, &action, nullptr);  // respects nohup
-  }
-  std::signal(SIGCHLD, SIG_DFL);  // if it is ignored, the kernel discards the program's status
-}
-
-struct LockQueue {
-  uint64_t index = 0;                    // the log index at which the reading began
-  std::map<uint64_t, std::string> keys;  // of the holder and the waiters, by version
+// The keeper's only message to the process that waits to become the command.
+struct Turn {
+  uint64_t lease = 0;
+  uint64_t token = 0;
+  int64_t exit_status = 0;  // if it is not 0, the command must not run
 };
 
-absl::StatusOr<LockQueue> ReadQueue(client::Client& client, const std::string& prefix) {
-  LockQueue queue;
-  for (std::optional<std::string> after = ""; after;) {
-    const auto page = client.List({.prefix = prefix, .after = *after, .limit = 1000, .values = false});
-    if (!page.ok()) return page.status();
-    if (after->empty()) queue.index = page->index;
-    for (const client::KeyValue& found : page->keys) {
-      // The keys of another lock NAME/part do not wait for this lock.
-      if (found.key.find('/', prefix.size()) == std::string::npos) queue.keys[found.version] = found.key;
-    }
-    after = page->next;
-  }
-  return queue;
-}
+void Pause() { client::SleepUntil(Clock::now() + kLockPollInterval, {}); }
 
-// Joins the queue, and returns the fencing token when no earlier key is left.
-absl::StatusOr<uint64_t> AwaitTurn(client::Client& client, const std::string& prefix, uint64_t lease,
-                                   const std::stop_token& stop, const Report& report) {
-  const std::string key = absl::StrCat(prefix, lease);
-  const absl::StatusOr<uint64_t> token = client.Put(key, "", {.lease = lease});
-  if (!token.ok()) return token.status();
-  while (true) {
-    const absl::StatusOr<LockQueue> queue = ReadQueue(client, prefix);
-    if (!queue.ok()) return queue.status();
-    const auto own = queue->keys.find(*token);
-    if (own == queue->keys.end()) return absl::NotFoundError(key + " was deleted while it waited for the lock");
-    if (own == queue->keys.begin()) return *token;
-    const std::string& predecessor = std::prev(own)->second;
-    // For example, `import` has copied the key without its lease.
-    const std::optional<uint64_t> its_lease = ParseNumber<uint64_t>(predecessor.substr(prefix.size()));
-    if ((!its_lease || absl::IsNotFound(client.GetLease(*its_lease).status())) && client.Get(predecessor).ok()) {
-      report(
-          absl::UnavailableError(absl::StrCat("waiting for the key ", predecessor,
-                                              ", which may never expire: it names no lease that this client can see")));
-    }
-    absl::Status watched = client.Watch(
-        {.prefix = predecessor, .from = queue->index + 1},
-        [&](const client::Change& change) { return change.key != predecessor; }, stop);
-    if (!watched.ok() && !absl::IsOutOfRange(watched)) return watched;
-  }
-}
-
-class LockedProgram {
- public:
-  explicit LockedProgram(const Report& report) : report_(report) {}
-
-  // Returns 0, or the errno of the failure.
-  int Start(std::vector<std::string> arguments, const std::string& key, uint64_t token) {
-    std::vector<std::string> variables = {"RAFTLY_LOCK_KEY=" + key, absl::StrCat("RAFTLY_LOCK_TOKEN=", token)};
-    for (char** variable = environ; *variable != nullptr; ++variable) {
-      const std::string_view text = *variable;
-      if (!text.starts_with("RAFTLY_LOCK_KEY=") && !text.starts_with("RAFTLY_LOCK_TOKEN="))
-        variables.emplace_back(text);
-    }
-    posix_spawnattr_t attributes;
-    posix_spawnattr_init(&attributes);
-    if (own_group_) posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP);
-    const int error = posix_spawnp(&pid_, arguments.front().c_str(), nullptr, &attributes, Pointers(arguments).data(),
-                                   Pointers(variables).data());
-    posix_spawnattr_destroy(&attributes);
-    if (error == 0) FollowProcessGroup();
-    return error;
-  }
-
-  // Waits briefly, passes a caught signal on, and returns the exit status if the program has ended.
-  std::optional<int> Poll() {
-    client::SleepUntil(client::Clock::now() + kLockPollInterval, {});
-    if (!status_) FollowProcessGroup();
-    if (const int number = caught_signal.exchange(0)) Interrupt(number);
-    int status = 0;
-    if (status_ || waitpid(pid_, &status, WNOHANG | WUNTRACED) != pid_) return status_;
-    if (!WIFSTOPPED(status)) {
-      status_ = WIFEXITED(status) ? WEXITSTATUS(status) : kEndedBySignal + WTERMSIG(status);
-    } else if (own_group_ && (WSTOPSIG(status) == SIGTTIN || WSTOPSIG(status) == SIGTTOU)) {
-      report_(absl::UnavailableError(
-          "the command has stopped, because it may use the terminal only if the input is not redirected"));
-    }
-    return status_;
-  }
-
-  // Ends the program, and the other processes of its group.
-  void Terminate() {
-    Interrupt(SIGTERM);
-    for (const auto end = client::Clock::now() + kKillAfter; Send(0) && client::Clock::now() < end;) Poll();
-    Send(SIGKILL);
-    while (!status_) Poll();
-  }
-
- private:
-  static std::vector<char*> Pointers(std::vector<std::string>& strings) {
-    std::vector<char*> pointers(strings.size() + 1);
-    for (size_t i = 0; i < strings.size(); ++i) pointers[i] = strings[i].data();
-    return pointers;
-  }
-
-  // A program can leave our group by itself, as `timeout` does.
-  void FollowProcessGroup() const {
-    program_shares_terminal = getpgid(pid_) == getpgrp();
-    if (program_shares_terminal) return;
-    // These would stop the keep-alives, but not the program.
-    for (const int number : {SIGTSTP, SIGTTIN, SIGTTOU}) std::signal(number, SIG_IGN);
-  }
-
-  void Interrupt(int number) const {
-    Send(number);
-    Send(SIGCONT);  // a stopped program would not react
-  }
-  // Returns false if no process is left.
-  bool Send(int number) const { return own_group_ ? kill(-pid_, number) == 0 : !status_ && kill(pid_, number) == 0; }
-
-  const Report& report_;
-  const bool own_group_ = isatty(STDIN_FILENO) == 0;  // only the foreground group may read a terminal
-  pid_t pid_ = 0;
-  std::optional<int> status_;
-};
-
-absl::StatusOr<int> RunWithLease(client::Client& client, const ClientCommand& command, uint64_t lease,
-                                 const Report& report) {
-  std::promise<absl::Status> on_lost;
-  std::future<absl::Status> loss = on_lost.get_future();
-  const auto held = client.HoldLease(lease, [&](const absl::Status& why) { on_lost.set_value(why); });
-  if (!held.ok()) return held.status();
-
-  const std::string prefix = command.key + "/";
-  std::stop_source stop;
-  auto turn =
-      std::async(std::launch::async, [&] { return AwaitTurn(client, prefix, lease, stop.get_token(), report); });
-  while (turn.wait_for(kLockPollInterval) != std::future_status::ready) {
-    if (caught_signal != 0 || (*held)->may_be_lost()) stop.request_stop();
-  }
-  const absl::StatusOr<uint64_t> token = turn.get();
-  if (caught_signal != 0) return kEndedBySignal + caught_signal;
-  if ((*held)->may_be_lost()) return loss.get();
-  if (!token.ok()) return token.status();
-
-  LockedProgram program(report);
-  if (const int error = program.Start(command.program, absl::StrCat(prefix, lease), *token)) {
-    report(
-        absl::InvalidArgumentError(absl::StrCat("cannot run ", command.program.front(), ": ", std::strerror(error))));
-    return error == ENOENT ? kNoSuchProgram : kCannotExecute;
-  }
-  for (std::optional<int> status; !(*held)->may_be_lost(); status = program.Poll()) {
-    if (status) return *status;
-  }
-  program.Terminate();
-  report(absl::UnavailableError(
-      absl::StrCat("the lock may have been lost while the command ran: ", loss.get().message())));
-  return 1;
+template <class T>
+bool IsReady(const std::future<T>& result) {
+  return result.wait_for(Clock::duration::zero()) == std::future_status::ready;
 }
 
 // It does not matter to the user whether a write for the lock was executed, because the lease takes it along.
@@ -210,19 +62,318 @@ absl::Status CommandDidNotRun(const absl::Status& why) {
           absl::StrCat("the command did not run: ", why.message())};
 }
 
+// One key in the queue of a lock. The key with the lowest version holds the lock.
+class QueueEntry {
+ public:
+  QueueEntry(client::Client& client, const std::string& name, uint64_t lease, const LockReport& report)
+      : client_(client), name_(name), prefix_(name + "/"), lease_(lease), report_(report) {}
+
+  std::string key() const { return absl::StrCat(prefix_, lease_); }
+  uint64_t token() const { return token_; }
+
+  // Joins the queue, and returns when no earlier key is left. Returns AlreadyExists if one is left after `wait`.
+  absl::Status AwaitTurn(const std::string& holder, std::optional<Clock::duration> wait) {
+    const absl::StatusOr<uint64_t> version = client_.Put(key(), holder, {.lease = lease_});
+    if (!version.ok()) return version.status();
+    token_ = *version;
+    std::stop_source timeout;
+    const std::jthread timer([&](const std::stop_token& stop) {
+      if (wait && client::SleepUntil(Clock::now() + std::max<Clock::duration>(*wait, kMinLockWait), stop))
+        timeout.request_stop();
+    });
+    while (true) {
+      // Only a reading that began after the timeout may call the lock busy.
+      const bool timed_out = timeout.stop_requested();
+      const absl::StatusOr<Keys> keys = ReadQueue();
+      if (!keys.ok()) return keys.status();
+      const auto own = keys->find(token_);
+      if (own == keys->end()) return absl::NotFoundError(key() + " was deleted while it waited for the lock");
+      if (own == keys->begin()) return absl::OkStatus();
+      if (timed_out) return Busy(keys->begin()->second);
+      const std::string& predecessor = std::prev(own)->second.key;
+      WarnIfPermanent(predecessor);
+      absl::Status watched = AwaitChange(predecessor, timeout.get_token());
+      if (!watched.ok() && !absl::IsOutOfRange(watched) && !absl::IsCancelled(watched)) return watched;
+    }
+  }
+
+  // Returns when the key was deleted or overwritten. Requires: AwaitTurn has succeeded.
+  void AwaitLoss() {
+    while (!AwaitChange(key(), {}).ok()) {
+      client::SleepUntil(Clock::now() + kRewatchPause, {});
+      if (const absl::StatusOr<Keys> keys = ReadQueue(); keys.ok() && !keys->contains(token_)) return;
+    }
+  }
+
+ private:
+  using Keys = std::map<uint64_t, client::KeyValue>;  // of the holder and the waiters, by version
+
+  absl::StatusOr<Keys> ReadQueue() {
+    Keys keys;
+    std::optional<uint64_t> index;
+    for (std::optional<std::string> after = ""; after;) {
+      const auto page = client_.List({.prefix = prefix_, .after = *after, .limit = 1000});
+      if (!page.ok()) return page.status();
+      if (!index) index = page->index;
+      for (const client::KeyValue& found : page->keys) {
+        // The keys of another lock NAME/part do not wait for this lock.
+        if (found.key.find('/', prefix_.size()) == std::string::npos) keys[found.version] = found;
+      }
+      after = page->next;
+    }
+    read_at_ = *index;
+    return keys;
+  }
+
+  // Waits until `watched` differs from what ReadQueue has seen last.
+  absl::Status AwaitChange(const std::string& watched, const std::stop_token& stop) {
+    return client_.Watch(
+        {.prefix = watched, .from = read_at_ + 1}, [&](const client::Change& change) { return change.key != watched; },
+        stop);
+  }
+
+  absl::Status Busy(const client::KeyValue& holder) const {
+    return absl::AlreadyExistsError(
+        absl::StrCat("the lock ", name_, " is held by ", holder.value.empty() ? holder.key : holder.value));
+  }
+
+  // For example, `import` has copied the key without its lease.
+  void WarnIfPermanent(const std::string& other) {
+    const std::optional<uint64_t> its_lease = ParseNumber<uint64_t>(other.substr(prefix_.size()));
+    if ((its_lease && !absl::IsNotFound(client_.GetLease(*its_lease).status())) || !client_.Get(other).ok()) return;
+    report_(absl::UnavailableError(absl::StrCat(
+        "waiting for the key ", other, ", which may never expire: it names no lease that this client can see")));
+  }
+
+  client::Client& client_;
+  const std::string name_;
+  const std::string prefix_;
+  const uint64_t lease_;
+  const LockReport& report_;
+  uint64_t token_ = 0;
+  uint64_t read_at_ = 0;  // the log index at which the last complete ReadQueue began
+};
+
+// The keeper's view of the command, and of the programs that it has started.
+class LockedCommand {
+ public:
+  LockedCommand(pid_t pid, int link) : pid_(pid), link_(link), process_(pid) {}
+
+  void Tell(const Turn& turn) const { std::ignore = write(link_, &turn, sizeof turn); }
+
+  // The link alone would not do, because some programs close the descriptors that they inherit.
+  bool Runs() { return !OwnProcessEnded() || LinkIsOpen(); }
+
+  // Call this often: it notes when the ids become free for other processes, which Signal must not hit.
+  bool OwnProcessEnded() {
+    if (!process_.Ended()) return false;
+    group_gone_ = group_gone_ || kill(-pid_, 0) != 0;
+    return true;
+  }
+
+  // A group with the command's id is one that the command has created, so it is never that of the caller.
+  void Signal(int number) {
+    const bool ended = OwnProcessEnded();
+    if (!group_gone_ && kill(-pid_, number) == 0 && (ended || getpgid(pid_) == pid_)) return;
+    if (!ended) kill(pid_, number);
+  }
+
+  // Returns a text like "pid 4711 on web1".
+  std::string Describe() const {
+    char host[256] = {};
+    gethostname(host, sizeof host - 1);
+    return absl::StrCat("pid ", pid_, " on ", host);
+  }
+
+ private:
+  bool LinkIsOpen() const {
+    char ignored[4096];
+    const ssize_t size = recv(link_, ignored, sizeof ignored, MSG_DONTWAIT);
+    return size > 0 || (size < 0 && (errno == EAGAIN || errno == EINTR));
+  }
+
+  const pid_t pid_;
+  const int link_;
+  os::ProcessWatch process_;
+  bool group_gone_ = false;
+};
+
+// Opens /dev/null as `fd`.
+void Discard(int fd) {
+  const int null = open("/dev/null", O_RDWR);
+  if (null == fd) return;
+  dup2(null, fd);
+  close(null);
+}
+
+// The main thread decides, and never waits for the cluster or for standard error while the command may need a signal.
+// The keeper's process ends without waiting for its other threads, so this object is never destroyed.
+class Keeper {
+ public:
+  Keeper(client::Client& client, const ClientCommand& options, pid_t pid, int link, const LockReport& report)
+      : client_(client), options_(options), command_(pid, link), report_(report) {}
+
+  [[noreturn]] void Run() {
+    const absl::Status acquired = Acquire();
+    if (acquired.ok()) {
+      command_.Tell({.lease = lease_, .token = entry_->token()});
+      Hold();
+    }
+    const int exit_status = acquired.ok() || !command_.Runs() ? 0 : report_(CommandDidNotRun(acquired));
+    Release();
+    if (exit_status != 0) command_.Tell({.exit_status = exit_status});
+    _exit(0);
+  }
+
+ private:
+  // Without a keep-alive, the command gets TERM and KILL when these parts of the time to live are left.
+  bool TimeForTerm() const { return held_->time_left() <= options_.ttl / 4; }
+  bool TimeForKill() const { return held_->time_left() <= options_.ttl / 10; }
+
+  absl::Status Acquire() {
+    const absl::StatusOr<client::Lease> lease = client_.GrantLease(options_.ttl);
+    if (!lease.ok()) return lease.status();
+    lease_ = lease->id;
+    auto held = client_.HoldLease(lease_, [this](const absl::Status& why) { lease_loss_.set_value(why); });
+    if (!held.ok()) return held.status();
+    held_ = *std::move(held);
+    entry_.emplace(client_, options_.key, lease_, report_);
+    turn_ = std::async(std::launch::async,
+                       [this, holder = command_.Describe()] { return entry_->AwaitTurn(holder, options_.wait); });
+    while (turn_.wait_for(kLockPollInterval) != std::future_status::ready) {
+      if (absl::Status status = CheckStillWaiting(); !status.ok()) return status;
+    }
+    if (absl::Status status = turn_.get(); !status.ok()) return status;
+    // The turn may have come at the end of an outage, just before the next keep-alive.
+    for (; TimeForTerm(); Pause()) {
+      if (absl::Status status = CheckStillWaiting(); !status.ok()) return status;
+    }
+    return absl::OkStatus();
+  }
+
+  absl::Status CheckStillWaiting() {
+    if (!command_.Runs()) return absl::CancelledError("the waiting process has ended");
+    return held_->may_be_lost() ? lease_loss_.get_future().get() : absl::OkStatus();
+  }
+
+  void Hold() {
+    key_loss_ = std::async(std::launch::async, [this] { entry_->AwaitLoss(); });
+    while (CommandRuns() && !IsReady(key_loss_) && !TimeForTerm()) Pause();
+    if (command_.Runs()) EndCommand();
+    // Programs outside the group have got no signal. The lease often still exists, and then continues to cover them.
+    while (CommandRuns()) Pause();
+  }
+
+  // A caller that captures standard error reads until all writers are gone. It must not wait for us while we hold the
+  // lock for a daemon.
+  bool CommandRuns() {
+    if (!command_.OwnProcessEnded()) return true;
+    if (!command_.Runs()) return false;
+    struct stat info {};
+    if (fstat(STDERR_FILENO, &info) == 0 && (S_ISFIFO(info.st_mode) || S_ISSOCK(info.st_mode))) Discard(STDERR_FILENO);
+    return true;
+  }
+
+  void EndCommand() {
+    const std::string why = IsReady(key_loss_) ? absl::StrCat("its key ", entry_->key(), " was deleted or changed")
+                                               : absl::StrCat("its lease ", lease_, " could not be renewed");
+    const std::jthread reporter([&] {
+      report_(absl::UnavailableError(absl::StrCat("ending the command, because the lock may be lost: ", why)));
+    });
+    command_.Signal(SIGTERM);
+    command_.Signal(SIGCONT);  // a stopped program would not react
+    // A keep-alive that succeeds after all does not save a command that has got TERM.
+    Clock::time_point end = Clock::now() + options_.ttl / 4 - options_.ttl / 10;
+    for (; command_.Runs() && !TimeForKill() && Clock::now() < end; Pause()) {
+      if (IsReady(key_loss_)) end = std::min(end, Clock::now() + kGraceWithoutKey);
+    }
+    command_.Signal(SIGKILL);  // also for those in the group that have closed the link
+  }
+
+  void Release() {
+    if (lease_ == 0) return;
+    const absl::Status revoked = client_.RevokeLease(lease_);
+    if (revoked.ok() || absl::IsNotFound(revoked)) return;
+    report_(absl::UnavailableError(
+        absl::StrCat("lease ", lease_, " may block the lock until it expires: ", revoked.message())));
+  }
+
+  client::Client& client_;
+  const ClientCommand& options_;
+  LockedCommand command_;
+  const LockReport& report_;
+  uint64_t lease_ = 0;
+  std::promise<absl::Status> lease_loss_;
+  std::unique_ptr<client::HeldLease> held_;
+  std::optional<QueueEntry> entry_;
+  std::future<absl::Status> turn_;
+  std::future<void> key_loss_;
+};
+
+// Leaves the caller's session and group, so that no signal for the command ends the keeper. Returns in a grandchild of
+// the command's process, because the command may wait for all of its children.
+void Detach() {
+  for (const int number : {SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGUSR1, SIGUSR2, SIGPIPE}) std::signal(number, SIG_IGN);
+  setsid();
+  if (fork() != 0) _exit(0);
+  Discard(STDIN_FILENO);
+  Discard(STDOUT_FILENO);
+  if (fcntl(STDERR_FILENO, F_GETFD) < 0) Discard(STDERR_FILENO);
+}
+
+// Returns the command's end of the link.
+absl::StatusOr<int> StartKeeper(client::Client& client, const ClientCommand& command, const LockReport& report) {
+  const auto failure = [] {
+    return absl::InternalError(absl::StrCat("cannot start a process: ", std::strerror(errno)));
+  };
+  int link[2];
+  if (socketpair(AF_UNIX, SOCK_STREAM, 0, link) != 0) return failure();
+  for (int& end : link) {
+    const int moved = fcntl(end, F_DUPFD, kFirstLinkDescriptor);
+    if (moved < 0) return failure();
+    close(std::exchange(end, moved));
+  }
+  const pid_t pid = getpid(), child = fork();
+  if (child < 0) return failure();
+  if (child == 0) {
+    close(link[0]);
+    Detach();
+    Keeper(client, command, pid, link[1], report).Run();
+  }
+  close(link[1]);
+  waitpid(child, nullptr, 0);
+  return link[0];
+}
+
+// Returns only if the program cannot be started.
+int Exec(std::vector<std::string> words, const LockReport& report) {
+  // At a terminal the shell decides about groups, because only the foreground group can read it and gets Ctrl-C.
+  if (open("/dev/tty", O_RDONLY | O_CLOEXEC) < 0) setpgid(0, 0);
+  std::vector<char*> arguments(words.size() + 1);
+  std::ranges::transform(words, arguments.begin(), [](std::string& word) { return word.data(); });
+  execvp(arguments.front(), arguments.data());
+  const int error = errno;
+  report(absl::InvalidArgumentError(absl::StrCat("cannot run ", words.front(), ": ", std::strerror(error))));
+  return error == ENOENT ? kNoSuchProgram : kCannotExecute;
+}
+
 }  // namespace
 
-absl::StatusOr<int> RunWithLock(client::Client& client, const ClientCommand& command, const Report& report) {
-  const absl::StatusOr<client::Lease> lease = client.GrantLease(command.ttl);
-  if (!lease.ok()) return CommandDidNotRun(lease.status());
-  CatchSignals();
-  const absl::StatusOr<int> status = RunWithLease(client, command, lease->id, report);
-  if (const absl::Status revoked = client.RevokeLease(lease->id); !revoked.ok() && !absl::IsNotFound(revoked)) {
-    report(absl::UnavailableError(
-        absl::StrCat("lease ", lease->id, " may block the lock until it expires: ", revoked.message())));
+int ExecWithLock(client::Client& client, const ClientCommand& command, const LockReport& report) {
+  if (getpid() == 1) {
+    return report(CommandDidNotRun(absl::FailedPreconditionError(
+        "as process 1, it could not be killed if the lock is lost; start the container with an init process, as with "
+        "docker run --init")));
   }
-  if (!status.ok()) return CommandDidNotRun(status.status());
-  return *status;
+  const absl::StatusOr<int> link = StartKeeper(client, command, report);
+  if (!link.ok()) return report(CommandDidNotRun(link.status()));
+  Turn turn;
+  if (read(*link, &turn, sizeof turn) != sizeof turn)
+    return report(CommandDidNotRun(absl::InternalError("the process that should hold the lock has ended")));
+  if (turn.exit_status != 0) return static_cast<int>(turn.exit_status);
+  setenv("RAFTLY_LOCK_KEY", absl::StrCat(command.key, "/", turn.lease).c_str(), 1);
+  setenv("RAFTLY_LOCK_TOKEN", absl::StrCat(turn.token).c_str(), 1);
+  return Exec(command.program, report);
 }
 
 }  // namespace raftly

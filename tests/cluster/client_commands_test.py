@@ -1,14 +1,17 @@
-"""Tests the commands `lock` and `import` of raftly-client with a real cluster."""
+"""Tests the commands `lock`, `import` and `list` of raftly-client with a real cluster."""
 
+import contextlib
 import json
 import os
 import pathlib
 import signal
+import socket
 import subprocess
+import sys
 import tempfile
 import unittest
 
-from support import TIMEOUT, Cluster, ScriptedServer, eventually, main, program, raw_response
+from support import TIMEOUT, Cluster, ScriptedServer, eventually, main, program, raw_response, unused_address
 
 import lock
 import raftly
@@ -24,12 +27,13 @@ class CommandTest(unittest.TestCase):
         self.folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.name = self.folder.name
 
-    def start(self, *arguments, address=None, stdin=subprocess.PIPE, prefix=()):
+    def start(self, *arguments, address=None, stdin=subprocess.PIPE, prefix=(), deadline=TIMEOUT):
         # `env` undoes what a shell or nohup may have done to the signals of the test.
-        command = [*prefix, "env", "--default-signal", program("raftly-client"), "-deadline", str(TIMEOUT),
+        command = [*prefix, "env", "--default-signal", program("raftly-client"), "-deadline", str(deadline),
                    address or ",".join(self.cluster.addresses), *arguments]
         process = self.enterContext(subprocess.Popen(command, cwd=self.folder, stdin=stdin, stdout=subprocess.PIPE,
-                                                     stderr=subprocess.STDOUT, text=True, errors="surrogateescape"))
+                                                     stderr=subprocess.STDOUT, text=True, errors="surrogateescape",
+                                                     start_new_session=True))
         self.addCleanup(process.kill)
         return process
 
@@ -41,18 +45,54 @@ class CommandTest(unittest.TestCase):
         return {found.key: found.value for found in self.client.list_all(self.name + "/")}
 
 
+def has_ended(pid):
+    with contextlib.suppress(OSError):
+        return "State:\tZ" in pathlib.Path(f"/proc/{pid}/status").read_text()
+    return True
+
+
 class LockTest(CommandTest):
-    def locked(self, script, ttl=600, **options):
-        return self.start("lock", self.name, "-ttl", str(ttl), "--", "sh", "-c", script, **options)
+    # Runs the client in the group of a shell, which then prints the client's status.
+    CALLER = ("sh", "-c", '"$@"; echo status $?', "caller")
+    # Prints the pid of a child that ignores TERM, and waits for it.
+    STUBBORN_CHILD = """sh -c 'trap "" TERM; echo $$; exec sleep 1000' & wait"""
+
+    def locked(self, script, *flags, ttl=600, **options):
+        return self.start("lock", self.name, "-ttl", str(ttl), *flags, "--", "sh", "-c", script, **options)
 
     def await_queue(self, length):
         self.assertTrue(eventually(lambda: len(self.stored()) == length))
 
+    def assert_busy(self):
+        self.assertEqual(self.finish(self.locked("echo ran", "-wait", "0"))[0], 75)
+
+    def read_pid(self, holder):
+        """Returns the pid that the command prints. That process is killed at the end of the test."""
+        pid = int(holder.stdout.readline())
+        self.addCleanup(lambda: has_ended(pid) or os.kill(pid, signal.SIGKILL))
+        return pid
+
+    def revoke(self):
+        [key] = self.stored()
+        self.client.revoke_lease(int(key.split("/")[-1]))
+
+    def terminal(self):
+        """Returns a keyboard, and the options that start the client at its terminal."""
+        keyboard, terminal = [self.enterContext(open(fd, "wb", buffering=0)) for fd in os.openpty()]
+        attach = "import fcntl, os, sys, termios; fcntl.ioctl(0, termios.TIOCSCTTY); os.execvp(sys.argv[1], sys.argv[1:])"
+        return keyboard, {"stdin": terminal, "prefix": (sys.executable, "-c", attach)}
+
     def test_status_is_that_of_the_command_and_the_lock_is_released(self):
-        for script, status in (("true", 0), ("exit 42", 42), ("kill -9 $$", 137)):
+        for script, status in (("true", 0), ("exit 42", 42), ("kill -9 $$", -9)):
             self.assertEqual(self.finish(self.locked(script)), (status, ""))
         self.assertEqual(self.finish(self.start("lock", self.name, "--", "./missing"))[0], 127)
         self.assertEqual(self.stored(), {})
+
+    def test_client_becomes_the_command_which_has_no_child_and_is_named_in_the_key(self):
+        holder = self.locked("echo $$; exec cat")
+        self.assertEqual(int(holder.stdout.readline()), holder.pid)
+        self.assertEqual(subprocess.run(["pgrep", "-P", str(holder.pid)]).returncode, 1)
+        self.assertEqual(list(self.stored().values()), [f"pid {holder.pid} on {socket.gethostname()}"])
 
     def test_name_and_command_must_be_separated(self):
         for arguments in (["--", "touch", "ran"], ["a", "touch", "ran"], ["a", "--"], ["", "--", "touch", "ran"]):
@@ -77,12 +117,6 @@ class LockTest(CommandTest):
         self.client.delete(f"{self.name}/999999")
         self.assertEqual(self.finish(waiter), (0, ""))
 
-    def test_command_that_waits_for_the_terminal_is_reported(self):
-        holder = self.locked("kill -TTIN $$")
-        self.assertIn("the command has stopped", holder.stdout.readline())
-        holder.terminate()
-        self.assertEqual(self.finish(holder)[0], 143)
-
     def test_five_contenders_exclude_each_other_while_the_leader_is_killed(self):
         script = "mkdir inside || exit 9; echo $RAFTLY_LOCK_TOKEN; cat; rmdir inside"
         contenders = []
@@ -102,41 +136,145 @@ class LockTest(CommandTest):
 
     def test_signal_during_the_wait_for_a_python_holder_revokes_the_lease(self):
         with lock.lock(self.client, self.name, ttl=600) as (_, key, _):
-            waiter = self.locked("echo ran")
-            self.await_queue(2)
-            waiter.terminate()
-            self.assertEqual(self.finish(waiter), (143, ""))
-            self.assertEqual(list(self.stored()), [key])
+            for number in (signal.SIGTERM, signal.SIGKILL):
+                waiter = self.locked("echo ran")
+                self.await_queue(2)
+                os.killpg(waiter.pid, number)
+                self.assertEqual(self.finish(waiter), (-number, ""))
+                self.assertEqual(list(self.stored()), [key])
 
-    def test_signal_is_passed_on_and_the_lock_is_held_until_the_command_ends(self):
-        for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP, signal.SIGUSR1):
-            holder = self.locked(f"exec 2>&-; trap 'echo caught; cat; exit 3' {number:d}; echo; while :; do sleep 1; done")
-            holder.stdout.readline()
-            holder.send_signal(number)
-            self.assertEqual(holder.stdout.readline(), "caught\n")
-            self.assertEqual(len(self.stored()), 1)
-            self.assertEqual((self.finish(holder)[0], self.stored()), (3, {}))
+    def test_lock_is_held_while_a_child_outlives_the_command(self):
+        for send, number in ((os.killpg, signal.SIGTERM), (os.kill, signal.SIGKILL)):
+            holder = self.locked("exec 3>&- 4>&- 9>&-; " + self.STUBBORN_CHILD)
+            child = self.read_pid(holder)
+            send(holder.pid, number)
+            holder.wait()
+            self.assert_busy()
+            os.kill(child, signal.SIGKILL)
+            self.await_queue(0)
 
-    def test_lost_lease_kills_even_a_child_of_the_command_that_ignores_term(self):
-        holder = self.locked("(trap '' TERM; echo ${RAFTLY_LOCK_KEY##*/}; sleep 1000) & wait", ttl=15)
-        self.client.revoke_lease(int(holder.stdout.readline()))
-        status, output = self.finish(holder)  # the output stays open for as long as the child lives
-        self.assertEqual(status, 1)
-        self.assertIn("the lock may have been lost", output)
-
-    def test_command_has_its_own_group_unless_the_input_is_a_terminal(self):
-        ends = [self.enterContext(open(fd)) for fd in os.openpty()]
-        for stdin, shared in ((subprocess.DEVNULL, False), (ends[1], True)):
-            group = int(self.finish(self.locked("ps -o pgid= $$", stdin=stdin))[1])
-            self.assertEqual(group == os.getpgrp(), shared)
-
-    def test_ctrl_c_reaches_a_command_that_leaves_the_foreground_group(self):
-        keyboard, terminal = [self.enterContext(open(fd, "wb", buffering=0)) for fd in os.openpty()]
-        holder = self.locked(f"exec timeout {3 * TIMEOUT} sh -c 'echo; exec sleep 1000'", stdin=terminal,
-                             prefix=["setsid", "--ctty"])
+    def test_lock_is_held_for_a_command_that_closes_its_descriptors_and_released_for_a_zombie(self):
+        code = "import os; os.closerange(3, 1000); print(flush=True); os.read(0, 1)"
+        holder = self.start("lock", self.name, "--", sys.executable, "-c", code)
         holder.stdout.readline()
-        self.assertTrue(eventually(lambda: keyboard.write(b"\3") and holder.poll() is not None))
-        self.assertEqual((holder.returncode, self.stored()), (130, {}))
+        self.assert_busy()
+        holder.stdin.close()
+        self.assertEqual(holder.stdout.read(), "")
+        self.assertEqual(self.stored(), {})
+
+    def test_daemon_keeps_the_lock_but_not_the_output(self):
+        holder = self.locked("setsid sleep 1000 >/dev/null 2>&1 & echo $!")
+        daemon = self.read_pid(holder)
+        self.assertEqual(self.finish(holder), (0, ""))
+        self.assert_busy()
+        os.kill(daemon, signal.SIGKILL)
+        self.await_queue(0)
+
+    def test_keeper_survives_signals_for_all_clients(self):
+        holder = self.locked("echo; exec cat")
+        holder.stdout.readline()
+        for name in ("TERM", "INT", "HUP"):
+            subprocess.run(["pkill", f"-{name}", "-f", f"lock {self.name} "], check=True)
+        self.assertEqual((self.finish(holder), self.stored()), ((0, ""), {}))
+
+    def test_revocation_or_change_of_the_key_kills_the_group_of_the_command_but_not_its_caller(self):
+        for take in (self.revoke, lambda: self.client.delete(*self.stored()), lambda: self.client.put(*self.stored(), "")):
+            holder = self.locked(self.STUBBORN_CHILD, prefix=self.CALLER)
+            child = self.read_pid(holder)
+            take()
+            output = self.finish(holder)[1]
+            self.assertIn("the lock may be lost: its key", output)
+            self.assertIn("status 143", output)
+            self.assertTrue(eventually(lambda: has_ended(child)))
+
+    def test_status_after_a_loss_is_that_of_the_command_even_if_it_was_stopped(self):
+        def status():
+            holder = self.locked("trap 'exit 3' TERM; echo; kill -STOP $$; while :; do sleep 1; done")
+            holder.stdout.readline()
+            self.revoke()
+            return self.finish(holder)[0]
+
+        # On an overloaded machine, KILL can come before the command has reacted to TERM.
+        self.assertTrue(eventually(lambda: status() == 3))
+
+    def test_at_a_terminal_signals_go_to_the_group_of_the_command_but_never_to_that_of_its_caller(self):
+        holder = self.locked(self.STUBBORN_CHILD, **self.terminal()[1])
+        child = self.read_pid(holder)
+        self.revoke()
+        self.assertTrue(eventually(lambda: has_ended(child)))
+
+        options = self.terminal()[1]
+        holder = self.locked("echo; exec sleep 1000", stdin=options["stdin"], prefix=options["prefix"] + self.CALLER)
+        holder.stdout.readline()
+        self.revoke()
+        self.assertIn("status 143", self.finish(holder)[1])
+
+    def test_command_of_a_script_reads_the_terminal_and_gets_ctrl_c(self):
+        keyboard, options = self.terminal()
+        holder = self.locked("exec cat", stdin=options["stdin"], prefix=options["prefix"] + self.CALLER)
+        keyboard.write(b"typed\n")
+        self.assertEqual(holder.stdout.readline(), "typed\n")
+        keyboard.write(b"\3")
+        self.finish(holder)
+        self.assertEqual(self.stored(), {})
+
+    def test_holder_that_is_cut_off_is_killed_before_the_next_one_begins(self):
+        holder = self.locked(self.STUBBORN_CHILD, address=self.cluster.addresses[0], ttl=10)
+        child = self.read_pid(holder)
+        waiter = self.locked(f"! grep -s '^State:.[^Z]' /proc/{child}/status", address=self.cluster.addresses[1])
+        self.await_queue(2)
+        self.cluster.kill(0)
+        result = self.finish(waiter)
+        self.cluster.start(0)
+        self.assertEqual(result, (0, ""))
+        self.assertIn("could not be renewed", self.finish(holder)[1])
+
+    def test_deleted_key_is_noticed_although_watches_fail(self):
+        lease = raw_response(200, '{"id":7,"ttl_ms":600000}')
+        own = json.dumps({"key": f"{self.name}/7", "value": "", "version": 8})
+        pages = [raw_response(200, f'{{"keys":[{keys}],"next":null,"index":9}}') for keys in (own, own, "")]
+        refusal = raw_response(403)
+        with ScriptedServer(lease, lease, raw_response(200, '{"version":8}', 'ETag: "8"\r\n'), pages[0], refusal,
+                            pages[1], refusal, pages[2], raw_response(200)) as server:
+            status, output = self.finish(self.locked("exec sleep 1000", address=server.address))
+        self.assertEqual((status, len(server.requests)), (-signal.SIGTERM, 9), output)
+
+    def test_shortest_time_to_live_ends_no_healthy_command(self):
+        # On an overloaded machine a keep-alive can really be late, so one undisturbed run suffices.
+        self.assertTrue(eventually(lambda: self.finish(self.locked("sleep 3", ttl=1)) == (0, "")))
+
+    def test_wait_ends_with_its_own_status_and_names_the_holder(self):
+        holder = self.locked("echo; cat")
+        holder.stdout.readline()
+        for seconds in ("0", "1.5"):
+            status, output = self.finish(self.locked("echo ran", "-wait", seconds))
+            self.assertEqual((status, len(self.stored())), (75, 1))
+            self.assertRegex(output, f"^raftly-client: the command did not run: .* held by pid {holder.pid} on ")
+        waiter = self.locked("echo ran", "-wait", "600")
+        self.await_queue(2)
+        self.finish(holder)
+        self.assertEqual(self.finish(waiter), (0, "ran\n"))
+        self.assertEqual(self.finish(self.locked("echo ran", "-wait", "0")), (0, "ran\n"))
+
+    def test_unreachable_cluster_is_not_busy(self):
+        self.assertEqual(self.finish(self.locked("true", "-wait", "0", address=unused_address(), deadline=1))[0], 1)
+
+    def test_process_1_is_refused_but_not_its_child(self):
+        namespace = ("unshare", "--user", "--map-root-user", "--pid", "--fork")
+        if subprocess.run([*namespace, "true"], capture_output=True).returncode != 0:
+            self.skipTest("this machine allows no namespaces")
+        status, output = self.finish(self.locked("echo ran", prefix=namespace))
+        self.assertEqual(status, 1)
+        self.assertIn("docker run --init", output)
+        self.assertEqual(self.finish(self.locked("echo ran", prefix=namespace + self.CALLER))[1], "ran\nstatus 0\n")
+
+
+class ListTest(CommandTest):
+    def test_limit_is_the_size_of_the_pages_of_all(self):
+        for flags, limit in (([], 100), (["-all"], 1000), (["-all", "-limit", "100"], 100)):
+            with ScriptedServer(raw_response(200, '{"keys":[],"next":null,"index":9}')) as server:
+                self.assertEqual(self.finish(self.start("list", *flags, address=server.address)), (0, ""))
+            self.assertIn(f"limit={limit} ", server.requests[0].line)
 
 
 class ImportTest(CommandTest):
@@ -158,6 +296,12 @@ class ImportTest(CommandTest):
             status, output = self.finish(self.start("import"), self.lines(["v"] * 200) + line)
             self.assertEqual((status, self.stored()), (1, {}))
             self.assertIn("line 201: ", output)
+
+    def test_input_without_keys_is_an_error(self):
+        for text in ("", "\n"):
+            status, output = self.finish(self.start("import"), text)
+            self.assertEqual(status, 1)
+            self.assertIn("contains no keys", output)
 
     def test_unreadable_input_is_an_error(self):
         for path in ("missing", "."):

@@ -105,7 +105,7 @@ const std::vector<Ban>& Bans() {
        "the size of a class depends on the C++ library, but limits and traces must be the same on every platform",
        {"base/big_endian", "raft/storage/snapshot_format", "base/utf8", "examples/sqlite/storage_vfs", "tests/"}},
       {"",
-       R"(epoll_\w+|eventfd|accept4|dup3|pipe2|memfd_create|SOCK_CLOEXEC|SOCK_NONBLOCK|fsync|fdatasync|posix_fadvise|sync_file_range|pthread_setname_np|sigtimedwait|gettid|st_[acm]tim|POLLRDHUP)",
+       R"(epoll_\w+|eventfd|accept4|dup3|pipe2|memfd_create|SOCK_CLOEXEC|SOCK_NONBLOCK|fsync|fdatasync|posix_fadvise|sync_file_range|pthread_setname_np|sigtimedwait|gettid|SYS_pidfd_open|kqueue|st_[acm]tim|POLLRDHUP)",
        "this call differs on macOS; use base/os/os.h",
        {"base/os/", "tests/", "bench/link/", "bench/load/"}},
       {"raft/env/", kProtocolWord, "raft/env must not depend on the Raft protocol"},

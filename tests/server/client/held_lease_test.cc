@@ -56,6 +56,14 @@ TEST_F(HoldLease, KeepAlivesPostponeTheLoss) {
   }));
 }
 
+TEST_F(HoldLease, TimeLeftIsAtMostTheTimeToLiveAndZeroAfterARevocation) {
+  Hold({Renewed(3'600'000)});
+  EXPECT_GT(held_->time_left(), std::chrono::minutes(30));
+  EXPECT_LE(held_->time_left(), std::chrono::hours(1));
+  ASSERT_TRUE(client_->RevokeLease(7).ok());
+  EXPECT_EQ(held_->time_left().count(), 0);
+}
+
 TEST_F(HoldLease, TimeToLiveCountsFromFirstAttemptAndFlagStaysTrue) {
   // HoldLease repeats a slow keep-alive once, so two of them must be slow.
   const std::string busy = RawResponse(503, "", "Retry-After: 1\r\n");
