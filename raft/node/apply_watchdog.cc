@@ -23,7 +23,7 @@ ApplyWatchdog::Verdict ApplyWatchdog::Check(Time now, Index applied, const RaftC
   Verdict verdict;
   const bool had_problem = stalled_ || lags_;
   CheckProgress(now, applied, core, verdict);
-  UpdateGoal(applied, core);
+  UpdateGoal(now, applied, core);
   delayed_by_export_ |= exports;
   if (had_problem && !stalled_ && !lags_) verdict.events.push_back(ApplyResumed{applied});
   if (now < next_comparison_) return verdict;
@@ -52,12 +52,14 @@ void ApplyWatchdog::CheckProgress(Time now, Index applied, const RaftCore& core,
     verdict.events.push_back(ApplyStalled{applied, core.commit()});
 }
 
-void ApplyWatchdog::UpdateGoal(Index applied, const RaftCore& core) {
+void ApplyWatchdog::UpdateGoal(Time now, Index applied, const RaftCore& core) {
   if (applied >= goal_) {
+    // A node that reaches its goal late has fallen behind by all that was committed meanwhile.
+    if (applied >= core.commit() || now < goal_set_at_ + kTimeout) lags_ = false;
+    goal_set_at_ = now;
     goal_ = applied < core.commit() ? core.commit() : Index{};
     goal_ends_batch_ = false;
     delayed_by_export_ &= lags_;
-    lags_ = false;
     for (auto& [id, peer] : peers_) peer.ahead_since = kNever;
   }
   // Nodes split the log into different batches. Suppose that our batch holds the goal and then a slow command, while a

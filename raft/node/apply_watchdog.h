@@ -38,7 +38,8 @@ class ApplyWatchdog {
 
   // Whether entries have been waiting for kTimeout, and the state machine has applied none of them.
   bool stalled() const { return stalled_; }
-  // Whether a voter has been ahead for kTimeout, and the state machine has not caught up since.
+  // Whether a voter has been ahead for kTimeout, and the state machine has not caught up since: it has neither applied
+  // all committed entries, nor come within kTimeout of them.
   bool lags() const { return lags_; }
 
  private:
@@ -48,7 +49,7 @@ class ApplyWatchdog {
   };
 
   void CheckProgress(Time now, Index applied, const RaftCore& core, Verdict& verdict);
-  void UpdateGoal(Index applied, const RaftCore& core);
+  void UpdateGoal(Time now, Index applied, const RaftCore& core);
   void ComparePeers(Time now, Index applied, const RaftCore& core, Verdict& verdict);
   NodeId ChooseSuccessor(Time now, const RaftCore& core) const;
 
@@ -57,6 +58,7 @@ class ApplyWatchdog {
   bool stalled_ = false;
 
   Index goal_;  // the entry that the nodes are compared by; 0 while this node has applied all committed entries
+  Time goal_set_at_;
   bool goal_ends_batch_ = false;
   std::map<NodeId, Peer> peers_;
   Time next_comparison_ = Time::min();

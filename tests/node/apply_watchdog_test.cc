@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <chrono>
 #include <variant>
 #include <vector>
@@ -90,6 +91,23 @@ TEST_F(ApplyWatchdogTest, VoterThatIsAlwaysSlightlyAheadCausesNoTransfer) {
     applied_ = commit;
   }
   EXPECT_TRUE(transfers_.empty());
+}
+
+TEST_F(ApplyWatchdogTest, SlowNodeUnderSteadyLoadLagsUntilItIsCloseAgain) {
+  // Each second, the cluster commits and the peer applies two entries. This node never applies the newest one.
+  const auto applies_each_second = [&](uint64_t entries) {
+    Stall();
+    watchdog_.OnPeerApplied("b", Stall());
+    applied_ = std::min(applied_ + entries, a_.core().commit() - 1);
+    RunFor(800ms);
+  };
+  while (!watchdog_.lags()) applies_each_second(1);
+  for (int second = 0; second < 60; ++second) {
+    applies_each_second(1);
+    ASSERT_TRUE(watchdog_.lags()) << "after " << second << " s";
+  }
+  for (int second = 0; second < 60; ++second) applies_each_second(4);
+  EXPECT_FALSE(watchdog_.lags());
 }
 
 TEST_F(ApplyWatchdogTest, UnreachableVoterIsNoSuccessor) {
