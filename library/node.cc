@@ -245,7 +245,7 @@ class RunningNode final : public Node, private NodeObserver {
   ThreadLoop losses_{"raftly-lost"};  // requests the stop of on_leading, which must not wait for a slow callback
   ThreadLoop backups_{"raftly-backup"};
   const Logger log_;
-  NodeLogger node_logger_{log_, {.self = options_.id, .given = MembersOf(options_)}};
+  NodeLogger node_logger_{log_, {.self = options_.id, .given = MembersOf(options_), .joins = options_.join}};
   LogRateLimiter exceptions_{std::chrono::minutes(1)};  // used only on the event loop
   EventCounters counters_;
   LeadershipWatch leadership_;

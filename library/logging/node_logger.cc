@@ -23,6 +23,8 @@ constexpr Duration kMaxElectionLogInterval = std::chrono::minutes(1);
 // A peer is silent if it has not answered its leader for this many election timeouts, and at least for kMinSilence.
 constexpr int kSilentElectionTimeouts = 3;
 constexpr Duration kMinSilence = std::chrono::seconds(1);
+// More changes of leadership than an operator can cause by hand.
+constexpr int kMaxLeadershipLinesPerMinute = 60;
 
 template <class Tag>
 std::string Number(Counter<Tag> counter) {
@@ -73,6 +75,11 @@ void NodeLogger::OnRecovered(const Wal::OpenResult& opened, Duration took) {
                           {"voted_for", OrNone(opened.hard_state.voted_for)},
                           {"may_vote", opened.hard_state.may_vote ? "true" : "false"},
                           {"took_ms", InMilliseconds(took)}});
+  if (!last.index && !opened.hard_state.may_vote && !advice_.joins) {
+    log_.Warn(
+        "this empty node waits to be added to a cluster, as after an earlier start with join: start it with join "
+        "again, or empty its data directory to let it start a new cluster");
+  }
 }
 
 void NodeLogger::On(const RaftEvent& raft) {
@@ -104,15 +111,19 @@ void NodeLogger::OnStep(Time now, const RaftCore& core) {
   for (auto& [peer, link] : links_) {
     if (link.damper.Settle(now)) LogReachability(peer, link.failure);
   }
-  if (leader_damper_.Settle(now))
-    log_.Info("leader has stopped changing", {{"leader", OrNone(core.leader())}, {"term", Number(core.term())}});
+  if (!leader_damper_.Settle(now)) return;
+  if (core.leader().empty()) return log_.Warn("this node has had no leader for 10 s", {{"term", Number(core.term())}});
+  log_.Info("leader has stopped changing", {{"leader", core.leader()}, {"term", Number(core.term())}});
 }
 
 void NodeLogger::WatchPeer(const NodeId& peer, const Progress& progress, const Timings& timings) {
   Link& link = links_[peer];
   // A new term and new timings also advance last_contact(), so it alone proves no reply.
   const bool has_answered = std::exchange(link.answered, progress.confirmed()) < progress.confirmed();
-  if (has_answered && !link.failure.empty() && progress.last_contact() > link.failed_at) SetReachability(peer, {});
+  if (has_answered && !link.failure.empty() && progress.last_contact() > link.failed_at) {
+    SetReachability(peer, {});
+    link.reconnects_until = now_ + timings.election_timeout;
+  }
   // A peer that rejects this node is not silent, and has a log line of its own.
   if (!link.failure.empty() || progress.state() == Progress::State::kRejected) return;
   const Duration limit = std::max(kMinSilence, kSilentElectionTimeouts * timings.election_timeout);
@@ -140,6 +151,9 @@ void NodeLogger::On(const CallFailed& event) {
   if (IsPeerRejected(event.why)) return RejectedBy(event.peer, std::string(event.why.message()));
   // A timeout is news from seconds ago, and the peer may have answered since. WatchPeer notices silence sooner.
   if (absl::IsDeadlineExceeded(event.why)) return;
+  // Entries have a connection of their own, which may still be the old one. If the peer is really gone again, the
+  // next heartbeats fail too.
+  if (now_ < links_[event.peer].reconnects_until) return;
   SetReachability(event.peer, event.why.message().empty() ? event.why.ToString() : std::string(event.why.message()));
 }
 
@@ -299,10 +313,19 @@ void NodeLogger::LogEvent(const ElectionStarted& event) {
              {"searching_ms", InMilliseconds(now_ - search_.since)}});
 }
 
+// The logs of all nodes together name every leader, even while elections are not logged.
+bool NodeLogger::ShouldSuppress(const RoleChanged& event) {
+  if (event.from != Role::kLeader && event.to != Role::kLeader) {
+    const bool campaign = event.to != Role::kFollower || event.reason == RoleReason::kHigherTerm;
+    return (campaign && search_.suppressed) || leader_damper_.flapping();
+  }
+  if (!leader_damper_.flapping()) return false;
+  if (now_ >= leadership_lines_.until) leadership_lines_ = {.until = now_ + std::chrono::minutes(1)};
+  return ++leadership_lines_.lines > kMaxLeadershipLinesPerMinute;
+}
+
 void NodeLogger::LogEvent(const RoleChanged& event) {
-  const bool campaign =
-      event.to == Role::kPreCandidate || event.to == Role::kCandidate || event.reason == RoleReason::kHigherTerm;
-  if ((campaign && search_.suppressed) || leader_damper_.flapping()) return;
+  if (ShouldSuppress(event)) return;
   // The core reacts to a crash of the leader by cutting its timeout short.
   const bool is_early =
       event.reason == RoleReason::kElectionTimeout && election_reason_ == ElectionReason::kLeaderFailureSuspected;
@@ -315,7 +338,7 @@ void NodeLogger::LogEvent(const RoleChanged& event) {
 void NodeLogger::LogEvent(const LeaderChanged& event) {
   if (!event.leader.empty()) search_ = {};
   if (leader_damper_.OnChange(now_))
-    log_.Warn("this node keeps losing its leader: elections are not logged until that stops",
+    log_.Warn("the leader keeps changing: until that stops, this node logs only when it gains or loses leadership",
               {{"term", Number(event.term)}});
   if (!leader_damper_.flapping())
     log_.Info("leader changed", {{"leader", OrNone(event.leader)}, {"term", Number(event.term)}});

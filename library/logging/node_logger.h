@@ -24,6 +24,7 @@ class NodeLogger : public NodeObserver {
     std::function<LogField(const Cure&, const Members&)> describe = [](const Cure& cure, const Members&) {
       return LogField("call", AsLibraryCall(cure));
     };
+    bool joins = false;  // whether the settings tell this node to join a cluster
   };
 
   // `log` must outlive this object.
@@ -79,6 +80,7 @@ class NodeLogger : public NodeObserver {
   void LogEvent(const LeadershipTransferEvent& event);
   void LogEvent(const VoteRejected& event);
   bool ShouldSuppress(const ElectionStarted& event);
+  bool ShouldSuppress(const RoleChanged& event);
   void RejectedBy(const NodeId& peer, const std::string& why);
   void WatchPeer(const NodeId& peer, const Progress& progress, const Timings& timings);
   // An empty `failure` means that the peer is reachable.
@@ -96,11 +98,17 @@ class NodeLogger : public NodeObserver {
   struct Link {
     std::string failure;  // why the peer is unreachable; empty if it is not
     Time failed_at;
-    CallId answered;  // the latest append that the peer has answered
+    Time reconnects_until = Time::min();  // after the peer's return, its second connection may fail until this time
+    CallId answered;                      // the latest append that the peer has answered
     FlapDamper damper;
   };
   std::map<NodeId, Link> links_;
   FlapDamper leader_damper_;
+  // While `leader_damper_` flaps: how many changes to and from Leader were logged in the minute that ends at `until`.
+  struct {
+    int lines = 0;
+    Time until = Time::min();
+  } leadership_lines_;
   // Tracks the elections that this node has started since it last had a leader, so that only some of them are logged.
   struct Search {
     uint64_t campaigns = 0;

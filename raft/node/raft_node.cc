@@ -263,6 +263,10 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   }
   // A node that joins founds nothing anyway. It follows the objections only to report a lost directory.
   bool IsEmptyFounder() const { return founding_ && !config_.core.joins; }
+  // A node that knows a leader is a member, and only waits for its snapshot.
+  std::vector<NodeId> HeldBackBy() const {
+    return IsEmptyFounder() && core_->leader().empty() ? founding_->HeldBackBy(Now()) : std::vector<NodeId>();
+  }
 
   // Members.
   const Members& members() const { return *member_table_.current(); }
@@ -1201,7 +1205,7 @@ void RaftNode::Impl::OnProbeDone(const NodeId& peer, Time asked_at, absl::Status
     if (const auto node = weak.lock()) node->ProbePeerIdentity(peer);
   });
   if (!IsEmptyFounder()) return;
-  if (std::vector<NodeId> by = founding_->HeldBackBy(Now()); !by.empty()) observer_.OnEvent(HeldBack{std::move(by)});
+  if (std::vector<NodeId> by = HeldBackBy(); !by.empty()) observer_.OnEvent(HeldBack{std::move(by)});
   Drain();
 }
 
@@ -1523,7 +1527,7 @@ void RaftNode::Impl::FillStatus(NodeStatus& status) const {
   status.apply_lags = apply_watchdog_.lags();
   status.second_cluster = second_cluster_;
   status.lost_directory = founding_ && founding_->lost_directory();
-  status.held_back_by = IsEmptyFounder() ? founding_->HeldBackBy(Now()) : std::vector<NodeId>();
+  status.held_back_by = HeldBackBy();
   // A rejected probe is repeated after call_timeout.
   const auto rejected = probe_rejected_at_.find(core_->leader());
   status.rejected_by_leader =

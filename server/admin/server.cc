@@ -148,6 +148,10 @@ class Server::Impl {
     };
     config.own_report = [this] { return reporter_.Report(); };
     config.on_rejected = [this](const HttpRequest& request, int status) { telemetry_.OnRejected(request, status); };
+    config.on_fault_changed = [this](const HistoryEvent& event) {
+      if (event.severity == Severity::kInfo) return log_.Info("network fault ended", {{"event", event.text}});
+      log_.Warn("network fault injected", {{"event", event.text}});
+    };
     return config;
   }
 

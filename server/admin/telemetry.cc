@@ -10,9 +10,10 @@ namespace {
 
 NodeLogger::Advice AdviceOf(const Options& options) {
   const Advisor advisor = AdvisorOf(options);
-  return {options.id, advisor.given, [advisor](const Cure& cure, const Members& members) {
-            return LogField("command", advisor.CommandFor(cure, members.nodes));
-          }};
+  const auto describe = [advisor](const Cure& cure, const Members& members) {
+    return LogField("command", advisor.CommandFor(cure, members.nodes));
+  };
+  return {.self = options.id, .given = advisor.given, .describe = describe, .joins = options.join.has_value()};
 }
 
 void WriteAccessLog(const Logger& log, const CompletedRequest& served) {

@@ -39,7 +39,11 @@ Api::Api(ApiConfig config, KvReplica& replica, const Environment& environment, N
       events_(absl::StrCat(absl::Hex(WallClockMs()))),
       watcher_(fan_out_, events_),
       history_(config.self),
-      faults_(rules, timers_, history_),
+      faults_(rules, timers_,
+              [this, report = config.on_fault_changed](const HistoryEvent& event) {
+                history_.Add(timers_.Now(), event);
+                if (report) report(event);
+              }),
       monitor_({.loop = timers_,
                 .fan_out = fan_out_,
                 .peers = peers_,

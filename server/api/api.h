@@ -52,6 +52,8 @@ struct ApiConfig {
   // Callbacks for metrics and logs. They run on the threads of the HTTP server.
   RequestFilter::RequestObserver on_request_completed;
   std::function<void(const HttpRequest& request, int status)> on_rejected;
+  // Called on any thread when a network fault is injected or ends.
+  InjectedFaults::OnEvent on_fault_changed = {};
   // Returns why the gRPC port accepts no connections, or "" if it does.
   std::function<std::string()> peer_port_error = {};
   // Returns this node's report for the health assessment. Must be thread-safe.

@@ -312,12 +312,26 @@ class Advice(Machines):
         self.start(3, JOIN)
         self.await_voters({**THREE, "node2": ("10.0.0.1:7002", "10.0.0.1:8002")})
 
+    def test_node_that_once_tried_to_join(self):
+        self.start(1, "-join=http://10.0.0.5:8001")
+        self.wait_for(lambda: "retrying to join" in self.log(1))
+        self.stop(1)
+        self.start(1, host="10.0.0.1")
+        self.wait_for(lambda: "empty its data directory" in self.log(1))
+        self.wipe(1)
+        self.start_alone()
+
+    def test_log_names_an_injected_fault_and_its_end(self):
+        self.start_cluster()
+        self.wait_for(lambda: request(1, "POST", "/api/cluster/chaos/isolate", {"node": "node3", "for_ms": 500})[0] == 200)
+        self.wait_for(lambda: re.search("(?s)fault was injected[^\\n]*node3.*fault has expired[^\\n]*node3", self.log(3)))
+
     def test_node_that_began_alone_refuses_peers(self):
         existing = [*USUAL, "-initial-cluster-state=existing"]
         self.start_alone()
         self.stop(1)
         self.assertEqual(self.refused_start(1, *existing), [], "the others may have founded a cluster")
-        self.assertIn("first stop and empty all other nodes", self.log(1))
+        self.assertIn("start this node without peers", self.log(1))
         self.start(1, host="10.0.0.1")
         self.wait_for(lambda: request(1, "GET", "/keys/k")[0] == 200)
         self.do(f"raftly-client 10.0.0.1:8001 backup '{self.directory}/backup'")

@@ -34,9 +34,9 @@ absl::StatusOr<std::vector<std::string>> InjectedFaults::Install(const std::vect
   if (rules_.List() == before) return ids;
   const std::string how_long = lifetime ? " for " + ReadableDuration(lifetime->count()) : "";
   for (const std::string& fault : DescribeFaults(rules)) {
-    history_.Add(loop_.Now(), {.type = "fault_injected",
-                               .text = absl::StrCat("A fault was injected", how_long, ": ", fault, "."),
-                               .severity = Severity::kWarning});
+    on_event_({.type = "fault_injected",
+               .text = absl::StrCat("A fault was injected", how_long, ": ", fault, "."),
+               .severity = Severity::kWarning});
   }
   return ids;
 }
@@ -52,7 +52,7 @@ bool InjectedFaults::RemoveIf(const char* type, const char* verb, Matches matche
   }
   // Nodes have different sets of faults. With one event per fault, MergeHistories can recognize the common ones.
   for (const std::string& fault : DescribeEndedFaults(std::move(removed)))
-    history_.Add(loop_.Now(), {.type = type, .text = absl::StrCat("A fault ", verb, ": ", fault, ".")});
+    on_event_({.type = type, .text = absl::StrCat("A fault ", verb, ": ", fault, ".")});
   return true;
 }
 

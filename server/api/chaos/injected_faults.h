@@ -1,11 +1,13 @@
 // The network faults that were injected into this node through the API. Removes a fault when its time is up, and
-// records each change in the node's history.
+// reports each change, for the node's history and its log.
 #pragma once
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "absl/status/statusor.h"
@@ -21,10 +23,13 @@ namespace raftly {
 // Changes a node's NetworkRules on behalf of the API. Thread-safe.
 class InjectedFaults {
  public:
-  // The arguments must outlive this object. The timers of `loop` use this object, so stop the loop before destroying
-  // this object.
-  InjectedFaults(NetworkRules& rules, EventLoop& loop, RecentHistory& history)
-      : rules_(rules), loop_(loop), history_(history) {}
+  // Must not block, and must not call this object.
+  using OnEvent = std::function<void(const HistoryEvent&)>;
+
+  // `rules` and `loop` must outlive this object. The timers of `loop` use this object, so stop the loop before
+  // destroying this object.
+  InjectedFaults(NetworkRules& rules, EventLoop& loop, OnEvent on_event)
+      : rules_(rules), loop_(loop), on_event_(std::move(on_event)) {}
 
   // Installs the rules and returns their ids, like NetworkRules::Install. A rule that replaces another one also
   // replaces that rule's lifetime.
@@ -52,7 +57,7 @@ class InjectedFaults {
 
   NetworkRules& rules_;
   EventLoop& loop_;
-  RecentHistory& history_;
+  const OnEvent on_event_;
   mutable Mutex mutex_;
   std::map<std::string, Expiry> expiries_ ABSL_GUARDED_BY(mutex_);  // the key is the id of a rule
   bool timer_set_ ABSL_GUARDED_BY(mutex_) = false;

@@ -76,7 +76,7 @@ std::optional<HealthProblem> CheckFaults(const Reports& reports) {
   }
   return HealthProblem{
       .kind = "fault_injected",
-      .title = distinct.size() == 1 ? "somebody has injected a network fault" : "somebody has injected network faults",
+      .title = distinct.size() == 1 ? "a network fault was injected" : "network faults were injected",
       .evidence = absl::StrCat(
           "Injected faults are active: ", absl::StrJoin(listed, "; "), ". ",
           permanent ? "They stay until somebody removes them." : "They expire in " + ReadableDuration(end_in_ms) + "."),

@@ -65,6 +65,22 @@ TEST(SecondCluster, FailedFirstCallsDoNotCountAsAnswers) {
   EXPECT_TRUE(a.node.status().may_vote) << "nobody has refused it";
 }
 
+TEST(SecondCluster, EmptyNodeThatKnowsALeaderDoesNotAskToBeAdded) {
+  FaultyFiles files;
+  ScriptedNode a(EmptyNodeWith({"b", "c"}), files);
+  a.transport.peers = [](const Request&, ReplyFn reply) { reply(Reply(VoteReply{.has_cluster = true})); };
+  ASSERT_TRUE(a.node.Start().ok());
+  const AppendRequest heartbeat{
+      .term = Term{3}, .leader = "b", .leader_last = Index{99}, .header = {.cluster_id = UniqueId(1, 1), .to = "a"}};
+  for (int i = 0; i < 200; ++i) {
+    a.transport.Deliver(heartbeat);
+    a.loop.Advance(50ms);
+    ASSERT_TRUE(a.node.status().held_back_by.empty());
+  }
+  a.loop.Advance(10s);
+  EXPECT_FALSE(a.node.status().held_back_by.empty()) << "the leader has gone";
+}
+
 TEST(SecondCluster, LoneFounderObjectsToACandidateEvenBeforeItsElection) {
   FaultyFiles files;
   ScriptedNode a(EmptyNodeWith({}), files);

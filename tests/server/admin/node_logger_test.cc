@@ -69,7 +69,9 @@ class NodeLoggerTest : public testing::Test {
       Steps();
     }
   }
+  void Steps(const RaftCore& core) { logger_.OnStep(now_, core); }
   void Steps() { logger_.OnStep(now_ = leader_.now(), leader_.core()); }
+  const Logger& log() const { return log_; }
 
   DrivenNode leader_ = Leader();
 
@@ -199,7 +201,7 @@ TEST_F(NodeLoggerTest, FollowerLogsARefusedConnectionButNoTimeout) {
 
 TEST_F(NodeLoggerTest, FlappingPeerIsReportedOnceAndThenWithItsFinalState) {
   for (int i = 0; i < 100; ++i) {
-    Leads(100ms, true);
+    Leads(300ms, true);
     CallFails("c", absl::UnavailableError("connection reset"));
   }
   EXPECT_THAT(Lines(), testing::AllOf(SizeIs(8), testing::Contains(HasSubstr("keeps failing and returning"))));
@@ -222,9 +224,55 @@ TEST_F(NodeLoggerTest, FollowerOnALossyLinkDoesNotLogEachLossOfItsLeader) {
     Happens(ElectionStarted{Role::kPreCandidate, Term{2}, ElectionReason::kTimeout, "b"});
     Happens(LeaderChanged{"b", Term{1}});
   }
-  EXPECT_THAT(Lines(), testing::AllOf(SizeIs(12), testing::Contains(HasSubstr("keeps losing its leader"))));
+  EXPECT_THAT(Lines(), testing::AllOf(SizeIs(12), testing::Contains(HasSubstr("the leader keeps changing"))));
   Leads(11s, true);
   EXPECT_THAT(Lines(), ElementsAre(HasSubstr("leader has stopped changing")));
+}
+
+TEST_F(NodeLoggerTest, ChangesOfLeadershipAreLoggedWhileTheLeaderFlapsButOnlyUpToACap) {
+  const auto count_leadership_lines = [&](int terms, Duration each) {
+    int count = 0;
+    for (int term = 0; term < terms; ++term, After(each)) {
+      Happens(RoleChanged{Role::kCandidate, Role::kLeader, Term{2}, RoleReason::kElectionTimeout});
+      Happens(LeaderChanged{"a", Term{2}});
+      Happens(RoleChanged{Role::kLeader, Role::kFollower, Term{2}, RoleReason::kHigherTerm});
+      Happens(LeaderChanged{{}, Term{2}});
+      for (const std::string& line : Lines()) count += line.find("=Leader") != std::string::npos;
+    }
+    return count;
+  };
+  EXPECT_EQ(count_leadership_lines(60, 2500ms), 120);
+  EXPECT_LE(count_leadership_lines(600, 100ms), 120);
+}
+
+TEST_F(NodeLoggerTest, FlappingThatEndsWithoutALeaderWarnsOnce) {
+  for (int i = 0; i < 10; ++i) Happens(LeaderChanged{i % 2 == 0 ? "b" : "", Term{1}});
+  Lines();
+  const RaftCore leaderless({.self = "a", .peers = {"b", "c"}}, {}, /*seed=*/1, Time{});
+  for (int second = 0; second < 60; ++second, After(1s)) Steps(leaderless);
+  EXPECT_THAT(Lines(), ElementsAre(HasSubstr("WARN a this node has had no leader")));
+}
+
+TEST_F(NodeLoggerTest, ErrorJustAfterTheReturnOfAPeerIsNoSecondOutageUnlessItLasts) {
+  Leads(2s, false);
+  Leads(50ms, true);
+  CallFails("c", absl::UnavailableError("the old connection has ended"));
+  Leads(50ms, true);
+  EXPECT_THAT(Lines(), ElementsAre(HasSubstr("peer unreachable"), HasSubstr("peer reachable again")));
+  Leads(200ms, false);
+  CallFails("c", absl::UnavailableError("connection refused"));
+  EXPECT_THAT(Lines(), ElementsAre(HasSubstr("connection refused")));
+}
+
+TEST_F(NodeLoggerTest, EmptyNodeWithoutAVoteSaysWhyItWaitsUnlessItJoins) {
+  Wal::OpenResult opened;
+  opened.hard_state.may_vote = false;
+  Recovers(opened);
+  EXPECT_THAT(Lines(), ElementsAre(HasSubstr("recovered"), HasSubstr("earlier start with join")));
+  NodeLogger(log(), {.joins = true}).OnRecovered(opened, {});
+  opened.base = {Term{3}, Index{17}};
+  Recovers(opened);
+  EXPECT_THAT(Lines(), SizeIs(2));
 }
 
 TEST_F(NodeLoggerTest, OverloadIsLoggedOncePerMinute) {

@@ -387,7 +387,7 @@ class ExpiringFaults : public ::testing::Test {
   NetworkRules rules_{"node1"};
   ManualLoop loop_;
   RecentHistory history_{"node1"};
-  InjectedFaults faults_{rules_, loop_, history_};
+  InjectedFaults faults_{rules_, loop_, [this](const HistoryEvent& event) { history_.Add(loop_.Now(), event); }};
 };
 
 TEST_F(ExpiringFaults, OnlyFaultsWithALifetimeExpire) {
