@@ -12,8 +12,8 @@ let lab: LabPage;
 let page: Page;
 
 // Opens the page on a computer that seems to have three cores, so that the search uses two workers.
-async function open(without: string) {
-  lab = await server.open(`/lab/find-a-bug#without=${without}`);
+async function open(without?: string) {
+  lab = await server.open(`/lab/find-a-bug${without === undefined ? "" : `#without=${without}`}`);
   page = lab.page;
   await page.getByLabel("Protection to switch off").waitFor();
   await page.evaluate(() => void Object.defineProperty(navigator, "hardwareConcurrency", { value: 3 }));
@@ -23,11 +23,10 @@ const figure = (region: string, label: string) =>
   lab.region(region).locator("dl > div", { hasText: label }).locator("dd").innerText();
 const countPassed = async () => parseInt(await figure("Search", "Seeds passed"));
 
-it("finds the same seed as the native program, shrinks it, and tells its story", async () => {
+it("finds the same seed as the native program for its first choice, shrinks it, and tells its story", async () => {
   const seeds = raftlyLab(["seeds", "1-10", "vote_persistence"]).output.trim().split("\n");
   const { seed } = seeds.map((line) => JSON.parse(line) as SeedResult).find(({ passed }) => !passed)!;
-  await open("");
-  await page.getByLabel("Protection to switch off").selectOption("vote_persistence");
+  await open();
   await page.getByText("One of the first 10 seeds finds this bug.").waitFor();
   await lab.press("Run 1,000 seeds");
   await page.getByText(`raftly-sim --seed ${seed} --trace --without vote_persistence`).waitFor();
@@ -61,7 +60,8 @@ it("shows its progress, ends its workers on Stop, and goes on where it has stopp
 });
 
 it("shows the progress of shrinking, and can stop it", async () => {
-  await open("lower_in_flight_writes");
+  await open();
+  await page.getByLabel("Protection to switch off").selectOption("lower_in_flight_writes");
   await lab.press("Run 1,000 seeds");
   await expect.poll(async () => parseInt(await figure("Shrinking", "Attempts"))).toBeGreaterThan(1);
   await lab.press("Stop");

@@ -109,6 +109,18 @@ describe("Settings", () => {
     expect(dashboard.pageErrors).toEqual([]);
   });
 
+  it("shows that a restart has reset the timings of a node", async () => {
+    await cluster.post("/api/cluster/config", { election_timeout_ms: 777, heartbeat_ms: 90 });
+    await openSettings();
+    const restarted = cluster.names[1]!;
+    const row = dashboard.page.getByRole("table", { name: "Timings" }).getByRole("row", { name: restarted });
+    await row.getByText("777 ms").waitFor();
+    await cluster.kill(restarted);
+    cluster.startNode(restarted);
+    await expect.poll(() => row.getByRole("cell").first().innerText()).toMatch(/^(?!777)\d+ ms$/);
+    await cluster.waitForLeader();
+  });
+
   it("rejects a heartbeat that is not below the timeout, and warns about one above half of it", async () => {
     const before = await cluster.timings();
     await openSettings();

@@ -13,15 +13,16 @@ export const leaderCrash: Scenario = {
     "Wait until the others elect a new leader",
     "Commit an entry under the new leader",
     "Heal the fault after the auto-heal delay",
-    "Wait until the old leader has stepped down and caught up",
+    "Wait until the old leader follows and has caught up",
   ],
   explainer: {
     text:
       "A follower that receives nothing from a leader for a random time between one and two election timeouts starts " +
       "an election; the randomness makes split votes unlikely. A majority elects a new leader in a higher term, " +
       "within about 300 ms at the default timeout of 150 ms. The old leader cannot commit anything without a " +
-      "majority, and steps down when it learns of the higher term.",
-    section: "§5.2 Leader election",
+      "majority, and steps down when it has lost contact with a quorum for one election timeout. It learns of the " +
+      "higher term only when the fault ends.",
+    section: "§5.2 Leader election; thesis §6.2",
   },
   async run(context) {
     const old = await context.step(() => context.waitUntilHealthy());

@@ -5,13 +5,12 @@ import { place, type Period } from "@/components/time";
 import { useShortName } from "@/components/useShortName";
 import type { NodeRole } from "@/state/lanes";
 
-// `wordFits` shows the word only in a bar that has room for it.
-export const ROLES: Record<NodeState, { word: string; color: string; wordFits: string }> = {
-  Leader: { word: "Leader", color: "bg-leader text-panel", wordFits: "@min-[4.25rem]:inline" },
-  Follower: { word: "Follower", color: "bg-idle text-ink", wordFits: "@min-[4.75rem]:inline" },
-  PreCandidate: { word: "Pre-candidate", color: "bg-[#fcd34d] text-[#131a24]", wordFits: "@min-[6.75rem]:inline" },
-  Candidate: { word: "Candidate", color: "bg-[#f59e0b] text-[#131a24]", wordFits: "@min-[5.5rem]:inline" },
-  Down: { word: "Unreachable", color: "bg-down text-panel", wordFits: "@min-[5rem]:inline" },
+export const ROLES: Record<NodeState, { word: string; color: string }> = {
+  Leader: { word: "Leader", color: "bg-leader text-panel" },
+  Follower: { word: "Follower", color: "bg-idle text-ink" },
+  PreCandidate: { word: "Pre-candidate", color: "bg-[#fcd34d] text-[#131a24]" },
+  Candidate: { word: "Candidate", color: "bg-[#f59e0b] text-[#131a24]" },
+  Down: { word: "Unreachable", color: "bg-down text-panel" },
 };
 
 // The roles and terms of one node.
@@ -29,19 +28,22 @@ export function RoleLane({ node, roles, range }: { node: string; roles: (NodeRol
         className="relative h-5 overflow-hidden rounded bg-raised tall:h-6.5"
       >
         {roles.map((role, i) => {
-          const { word, color, wordFits } = ROLES[role.state];
+          const { word, color } = ROLES[role.state];
           return (
             <div
               key={i}
               title={describe(role)}
               style={place(role, range)}
               className={classNames(
-                "@container absolute inset-y-0 flex items-center overflow-hidden border-panel text-2xs whitespace-nowrap *:ml-1 not-first:border-l",
+                "absolute inset-y-0 flex flex-row-reverse flex-wrap justify-end overflow-hidden border-panel text-2xs not-first:border-l",
+                "*:flex *:h-full *:items-center *:whitespace-nowrap *:not-empty:ml-1",
                 color,
               )}
             >
-              <span className={classNames("hidden", wordFits)}>{word}</span>
-              {role.term > 0 && <b className="hidden @min-[1.125rem]:inline">t{role.term}</b>}
+              {/* A text that does not fit wraps out of sight as a whole: first the word, and then the term. */}
+              <span />
+              {role.term > 0 && <b>t{role.term}</b>}
+              <span>{word}</span>
             </div>
           );
         })}

@@ -32,7 +32,8 @@ export function HealthStrip({ className }: { className?: string }) {
           {health ? countVoters(health).fraction : "—"}
         </Pill>
       </dl>
-      <p role="status" className="px-1 pt-1.5 text-pretty wrap-anywhere">
+      {/* Has room for a long text, so that the panels below stay in place. */}
+      <p role="status" className="box-content min-h-[3lh] px-1 pt-1.5 text-pretty wrap-anywhere xl:min-h-[2lh]">
         {health && <WithShortNames text={bannerText(health)} />}
       </p>
     </section>

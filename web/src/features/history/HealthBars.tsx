@@ -5,7 +5,7 @@ import { isNodeLost, wordsOf } from "@/components/healthStyles";
 import { formatTime, place } from "@/components/time";
 import { TimeAxis } from "@/components/TimeAxis";
 import { useShortName } from "@/components/useShortName";
-import { observedPeriod, problemPeriods, type ProblemPeriod } from "@/features/history/periods";
+import { observedPeriod, problemPeriods, uncoveredParts, type ProblemPeriod } from "@/features/history/periods";
 import type { TimeRange } from "@/features/history/series";
 import { useSelector } from "@/state/hooks";
 
@@ -35,11 +35,11 @@ export function HealthBars({ history, range }: { history: History; range: TimeRa
                 style={place(observedPeriod(history, health), range)}
                 title="no problems"
               />
-              {own.map((period, i) => (
+              {uncoveredParts(own).map(({ part, period }, i) => (
                 <div
                   key={i}
                   title={describe(period, range)}
-                  style={place(period, range)}
+                  style={place(part, range)}
                   className={classNames(
                     "@container min-w-0.75 overflow-hidden",
                     COLORS[node && isNodeLost(period.kind) ? "critical" : period.severity],

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { problemPeriods } from "@/features/history/periods";
+import { problemPeriods, uncoveredParts } from "@/features/history/periods";
 import { axisTop, pathOf, rangeOf, seriesPerNode, sumOverNodes } from "@/features/history/series";
 import { health, history, historyEvent, problem, sample } from "@/test/fixtures";
 
@@ -60,4 +60,16 @@ describe("the periods of problems", () => {
   it("leave out what only another node has reported", () => {
     expect(spans(history([{ ...began(200), reported_by: ["node3"] }]), health())).toEqual([]);
   });
+});
+
+it("gives each moment of a bar to one problem, so that no label covers another", () => {
+  const period = (from: number, to: number) =>
+    ({ kind: "no_leader", node: "", severity: "warning", from, to }) as const;
+  const parts = uncoveredParts([period(0, 10), period(2, 4), period(8, 12)]);
+  expect(parts.map(({ part, period: whole }) => [part.from, part.to, whole.from])).toEqual([
+    [0, 2, 0],
+    [4, 8, 0],
+    [2, 4, 2],
+    [8, 12, 8],
+  ]);
 });

@@ -35,6 +35,19 @@ export function problemPeriods(history: History, health: Health): ProblemPeriod[
   return periods.sort((a, b) => Number(a.severity === "critical") - Number(b.severity === "critical"));
 }
 
+// Returns the parts of each period that no later one in the list covers. A bar labels only these parts.
+export function uncoveredParts(periods: readonly ProblemPeriod[]): { part: Period; period: ProblemPeriod }[] {
+  return periods.reduce<ReturnType<typeof uncoveredParts>>((parts, period) => {
+    const rest = parts.flatMap(({ part: { from, to }, period: covered }) =>
+      [
+        { from, to: Math.min(to, period.from) },
+        { from: Math.max(from, period.to), to },
+      ].flatMap((part) => (part.from < part.to ? [{ part, period: covered }] : [])),
+    );
+    return [...rest, { part: period, period }];
+  }, []);
+}
+
 // Returns the time during which the node serving this page has been running. Nothing is known about earlier times.
 export function observedPeriod(history: History, health: Health): Period {
   const first = history.nodes.find(({ node }) => node === health.assessed_by)?.samples[0]?.timestamp;

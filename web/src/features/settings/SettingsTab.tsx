@@ -22,11 +22,13 @@ import type { Timings } from "@/api/config";
 interface SettingsTabProps {
   selected: string;
   onSelect(id: SettingId): void;
+  // Whether the tab is shown.
+  active?: boolean;
 }
 
-export function SettingsTab({ selected, onSelect }: SettingsTabProps) {
+export function SettingsTab({ selected, onSelect, active = true }: SettingsTabProps) {
   const dispatch = useDispatch();
-  const { nodes, busy, applied, apply, forgetApplied } = useTimings();
+  const { nodes, busy, applied, apply, forgetApplied } = useTimings(active);
   // The user's edits to the election timeout and heartbeat. While undefined, the fields show the current values.
   const [draft, setDraft] = useState<TimingsDraft>();
   const inForce = nodes.find(({ error }) => !error);
@@ -95,6 +97,7 @@ export function SettingsTab({ selected, onSelect }: SettingsTabProps) {
           )}
         </div>
         <NodeTimings nodes={nodes} />
+        <p className="text-xs text-muted">A restart resets the timings of a node to those of its flags.</p>
       </form>
       <Explainer {...EXPLAINERS[selected in EXPLAINERS ? (selected as SettingId) : "election-timeout"]} />
     </>

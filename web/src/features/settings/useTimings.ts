@@ -9,22 +9,32 @@ interface Applied {
   message: string;
 }
 
-// Returns the current timings of every node, and a function to change them. The timings are read when the page opens,
-// when the event stream reconnects, and when nodes are added or removed. So a change by another user may appear late.
-export function useTimings() {
+// A restart or another user can change the timings, and no event says so.
+const READ_INTERVAL_MS = 2_000;
+
+// Returns the current timings of every node, and a function to change them. Reads them while `active` is true.
+export function useTimings(active: boolean) {
   const dispatch = useDispatch();
   const connected = useSelector((state) => state.connection.status === "open");
-  const who = useSelector((state) => state.clusterState.cluster?.nodes.map(({ id }) => id).join() ?? "");
   const [nodes, setNodes] = useState<NodeConfig[]>([]);
   const [busy, setBusy] = useState(false);
   const [applied, setApplied] = useState<Applied>();
 
   useEffect(() => {
-    if (!connected) return;
+    // A response from before a change must not replace the result of that change.
+    if (!active || !connected || busy) return;
     const abort = new AbortController();
-    readConfig(abort.signal).then(setNodes, () => undefined);
-    return () => abort.abort();
-  }, [connected, who]);
+    let timer: ReturnType<typeof setTimeout>;
+    const read = async () => {
+      if (!document.hidden) await readConfig(abort.signal).then(setNodes, () => undefined);
+      if (!abort.signal.aborted) timer = setTimeout(read, READ_INTERVAL_MS);
+    };
+    void read();
+    return () => {
+      abort.abort();
+      clearTimeout(timer);
+    };
+  }, [active, connected, busy]);
 
   const apply = useCallback(
     async (timings: Timings) => {

@@ -6,8 +6,8 @@ import { SearchView } from "@/features/lab/seeds/SearchView";
 import { Problem } from "@/features/lab/tasks/TaskStatus";
 import { useProtections } from "@/features/lab/tasks/useProtections";
 
-// The first seeds pass without these protections, and the damage is easy to understand: a client reads outdated data.
-const FIRST_CHOICE = ["read_confirmation", "check_quorum"];
+// This bug shrinks to a few faults, and is easy to understand: a node forgets its vote in a restart.
+const FIRST_CHOICE = ["vote_persistence"];
 
 const IDEAS = {
   Seeds: "A seed is a number that decides every random choice of one run. The same seed always gives the same run.",
