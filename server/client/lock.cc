@@ -38,6 +38,8 @@ constexpr std::chrono::milliseconds kRewatchPause{500};
 constexpr std::chrono::milliseconds kMinLockWait{500};
 // Once the key is gone, the next holder may have begun, so the command has only this time between TERM and KILL.
 constexpr std::chrono::seconds kGraceWithoutKey{1};
+// If the cluster takes longer to release the lock, the keeper continues without making the caller wait.
+constexpr std::chrono::seconds kMaxReleaseWait{3};
 constexpr int kFirstLinkDescriptor = 10;  // shell scripts use the lower numbers without asking
 // The exit statuses that shells use.
 constexpr int kCannotExecute = 126, kNoSuchProgram = 127;
@@ -171,6 +173,8 @@ class LockedCommand {
     return true;
   }
 
+  bool GroupMayExist() { return !OwnProcessEnded() || !group_gone_; }
+
   // A group with the command's id is one that the command has created, so it is never that of the caller.
   void Signal(int number) {
     const bool ended = OwnProcessEnded();
@@ -206,6 +210,12 @@ void Discard(int fd) {
   close(null);
 }
 
+// A caller that captures standard error reads until all writers are gone, and so would wait for the keeper.
+void LeaveCapturedOutput() {
+  struct stat info {};
+  if (fstat(STDERR_FILENO, &info) == 0 && (S_ISFIFO(info.st_mode) || S_ISSOCK(info.st_mode))) Discard(STDERR_FILENO);
+}
+
 // The main thread decides, and never waits for the cluster or for standard error while the command may need a signal.
 // The keeper's process ends without waiting for its other threads, so this object is never destroyed.
 class Keeper {
@@ -220,8 +230,10 @@ class Keeper {
       Hold();
     }
     const int exit_status = acquired.ok() || !command_.Runs() ? 0 : report_(CommandDidNotRun(acquired));
-    Release();
+    const std::future<void> released = std::async(std::launch::async, [this] { Release(); });
+    if (released.wait_for(kMaxReleaseWait) != std::future_status::ready) LeaveCapturedOutput();
     if (exit_status != 0) command_.Tell({.exit_status = exit_status});
+    released.wait();
     _exit(0);
   }
 
@@ -264,13 +276,10 @@ class Keeper {
     while (CommandRuns()) Pause();
   }
 
-  // A caller that captures standard error reads until all writers are gone. It must not wait for us while we hold the
-  // lock for a daemon.
   bool CommandRuns() {
     if (!command_.OwnProcessEnded()) return true;
     if (!command_.Runs()) return false;
-    struct stat info {};
-    if (fstat(STDERR_FILENO, &info) == 0 && (S_ISFIFO(info.st_mode) || S_ISSOCK(info.st_mode))) Discard(STDERR_FILENO);
+    LeaveCapturedOutput();  // we may hold the lock for a daemon
     return true;
   }
 
@@ -284,10 +293,10 @@ class Keeper {
     command_.Signal(SIGCONT);  // a stopped program would not react
     // A keep-alive that succeeds after all does not save a command that has got TERM.
     Clock::time_point end = Clock::now() + options_.ttl / 4 - options_.ttl / 10;
-    for (; command_.Runs() && !TimeForKill() && Clock::now() < end; Pause()) {
+    for (; (command_.Runs() || command_.GroupMayExist()) && !TimeForKill() && Clock::now() < end; Pause()) {
       if (IsReady(key_loss_)) end = std::min(end, Clock::now() + kGraceWithoutKey);
     }
-    command_.Signal(SIGKILL);  // also for those in the group that have closed the link
+    command_.Signal(SIGKILL);
   }
 
   void Release() {

@@ -11,7 +11,7 @@ import sys
 import tempfile
 import unittest
 
-from support import TIMEOUT, Cluster, ScriptedServer, eventually, main, program, raw_response, unused_address
+from support import HANG, TIMEOUT, Cluster, ScriptedServer, eventually, main, program, raw_response, unused_address
 
 import lock
 import raftly
@@ -86,7 +86,7 @@ class LockTest(CommandTest):
         for script, status in (("true", 0), ("exit 42", 42), ("kill -9 $$", -9)):
             self.assertEqual(self.finish(self.locked(script)), (status, ""))
         self.assertEqual(self.finish(self.start("lock", self.name, "--", "./missing"))[0], 127)
-        self.assertEqual(self.stored(), {})
+        self.await_queue(0)
 
     def test_client_becomes_the_command_which_has_no_child_and_is_named_in_the_key(self):
         holder = self.locked("echo $$; exec cat")
@@ -104,6 +104,7 @@ class LockTest(CommandTest):
         key, token = holder.stdout.readline().split()
         self.assertTrue(lock.fenced_put(self.client, key, int(token), "k", "v"))
         self.finish(holder)
+        self.await_queue(0)
         self.assertFalse(lock.fenced_put(self.client, key, int(token), "k", "v"))
 
     def test_other_keys_below_the_name_do_not_block(self):
@@ -141,7 +142,7 @@ class LockTest(CommandTest):
                 self.await_queue(2)
                 os.killpg(waiter.pid, number)
                 self.assertEqual(self.finish(waiter), (-number, ""))
-                self.assertEqual(list(self.stored()), [key])
+                self.assertTrue(eventually(lambda: list(self.stored()) == [key]))
 
     def test_lock_is_held_while_a_child_outlives_the_command(self):
         for send, number in ((os.killpg, signal.SIGTERM), (os.kill, signal.SIGKILL)):
@@ -160,7 +161,7 @@ class LockTest(CommandTest):
         self.assert_busy()
         holder.stdin.close()
         self.assertEqual(holder.stdout.read(), "")
-        self.assertEqual(self.stored(), {})
+        self.await_queue(0)
 
     def test_daemon_keeps_the_lock_but_not_the_output(self):
         holder = self.locked("setsid sleep 1000 >/dev/null 2>&1 & echo $!")
@@ -175,7 +176,8 @@ class LockTest(CommandTest):
         holder.stdout.readline()
         for name in ("TERM", "INT", "HUP"):
             subprocess.run(["pkill", f"-{name}", "-f", f"lock {self.name} "], check=True)
-        self.assertEqual((self.finish(holder), self.stored()), ((0, ""), {}))
+        self.assertEqual(self.finish(holder), (0, ""))
+        self.await_queue(0)
 
     def test_revocation_or_change_of_the_key_kills_the_group_of_the_command_but_not_its_caller(self):
         for take in (self.revoke, lambda: self.client.delete(*self.stored()), lambda: self.client.put(*self.stored(), "")):
@@ -197,6 +199,23 @@ class LockTest(CommandTest):
         # On an overloaded machine, KILL can come before the command has reacted to TERM.
         self.assertTrue(eventually(lambda: status() == 3))
 
+    def test_child_without_the_descriptor_has_time_to_clean_up_after_a_loss(self):
+        child = "trap 'sleep 0.2; echo cleaned up; exit' TERM; echo; while :; do sleep 1; done"
+
+        def output():
+            holder = self.start("lock", self.name, "--", sys.executable, "-c", f"import subprocess as s; s.run({child!r}, shell=True)")
+            holder.stdout.readline()
+            self.revoke()
+            return self.finish(holder)[1]
+
+        self.assertTrue(eventually(lambda: "cleaned up" in output()))
+
+    def test_caller_does_not_wait_for_a_release_that_hangs(self):
+        lease = raw_response(200, '{"id":7,"ttl_ms":600000}')
+        with ScriptedServer(lease, lease, raw_response(400), HANG) as server:
+            self.assertEqual(self.finish(self.locked("true", address=server.address, deadline=4 * TIMEOUT))[0], 1)
+            subprocess.run(["pkill", "-KILL", "-f", f"lock {self.name} "], check=True)
+
     def test_at_a_terminal_signals_go_to_the_group_of_the_command_but_never_to_that_of_its_caller(self):
         holder = self.locked(self.STUBBORN_CHILD, **self.terminal()[1])
         child = self.read_pid(holder)
@@ -216,7 +235,7 @@ class LockTest(CommandTest):
         self.assertEqual(holder.stdout.readline(), "typed\n")
         keyboard.write(b"\3")
         self.finish(holder)
-        self.assertEqual(self.stored(), {})
+        self.await_queue(0)
 
     def test_holder_that_is_cut_off_is_killed_before_the_next_one_begins(self):
         holder = self.locked(self.STUBBORN_CHILD, address=self.cluster.addresses[0], ttl=10)
@@ -248,12 +267,14 @@ class LockTest(CommandTest):
         holder.stdout.readline()
         for seconds in ("0", "1.5"):
             status, output = self.finish(self.locked("echo ran", "-wait", seconds))
-            self.assertEqual((status, len(self.stored())), (75, 1))
+            self.assertEqual(status, 75)
+            self.await_queue(1)
             self.assertRegex(output, f"^raftly-client: the command did not run: .* held by pid {holder.pid} on ")
         waiter = self.locked("echo ran", "-wait", "600")
         self.await_queue(2)
         self.finish(holder)
         self.assertEqual(self.finish(waiter), (0, "ran\n"))
+        self.await_queue(0)
         self.assertEqual(self.finish(self.locked("echo ran", "-wait", "0")), (0, "ran\n"))
 
     def test_unreachable_cluster_is_not_busy(self):
