@@ -147,9 +147,12 @@ bool Progress::IsStalled(Time now) const {
   return undelivered_since_ <= now - timeout - TransmissionTimeout(undelivered_bytes_);
 }
 
-bool Progress::TakeCommitNotice() {
-  if (commit_sent_ >= awaited_commit_ || match_ < awaited_commit_) return false;
-  awaited_commit_ = {};
+bool Progress::TakeCommitNotice(Index commit) {
+  if (!awaited_commit_) return false;
+  // While an append is in flight, another one usually follows and brings the commit index. Only reads cannot wait.
+  const Index wanted = window_.empty() && match_ >= commit ? commit : awaited_commit_;
+  if (commit_sent_ >= wanted || match_ < wanted) return false;
+  commit_sent_ = wanted;  // Sent() would not record it if the peer's last entry is compacted here
   return true;
 }
 

@@ -76,11 +76,11 @@ void RaftCore::CompleteRead(const WaitingRead& read) {
   if (Progress* const follower = progress_.Find(read.follower)) follower->AwaitsCommit(commit_);
 }
 
-// Sends the new commit index to followers that need it for their reads, so that they need not wait for the next
+// Sends the new commit index to followers that serve reads, so that their reads and watches need not wait for the next
 // heartbeat.
 void RaftCore::SendCommitToReaders() {
   for (auto& [peer, progress] : progress_) {
-    if (progress.TakeCommitNotice()) SendAppend(peer, progress, Channel::kControl, progress.match());
+    if (progress.TakeCommitNotice(commit_)) SendAppend(peer, progress, Channel::kControl, progress.match());
   }
 }
 

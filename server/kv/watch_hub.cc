@@ -16,7 +16,7 @@ constexpr size_t kMaxBatchBytes = size_t{64} << 10;
 
 // Limits the CPU time spent on notifying watchers. After sending notifications, we pause for their estimated CPU time
 // multiplied by this factor.
-constexpr int kPauseFactor = 16;
+constexpr int kPauseFactor = 2;
 // The same for reports of the watchers' positions, which are less urgent than changes.
 constexpr int kReportPauseFactor = 200;
 constexpr Duration kChangeCost = std::chrono::microseconds(1);

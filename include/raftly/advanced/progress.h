@@ -103,9 +103,10 @@ class Progress {
 
   // ---- Reads that the peer serves
   void AwaitsCommit(Index read_index) { awaited_commit_ = read_index; }
-  // Whether to send the peer an extra heartbeat now, because a read on that peer is waiting for our new commit index.
-  // Returns true at most once per call of AwaitsCommit().
-  bool TakeCommitNotice();
+  // Whether to send the peer an extra heartbeat now, so that it learns our commit index `commit`. Only a peer that has
+  // served a read in this term needs that: for the read itself, and later for clients that watch its state.
+  // Returns true at most once for each index.
+  bool TakeCommitNotice(Index commit);
 
   // ---- State
   State state() const;
@@ -204,7 +205,7 @@ class Progress {
   Index match_as_voter_;
   CallId confirmed_as_voter_;
   Index commit_sent_;
-  Index awaited_commit_;
+  Index awaited_commit_;  // the read index of the peer's latest read; 0: it has served none in this term
 };
 
 }  // namespace raftly

@@ -333,6 +333,64 @@ TEST(ReadForAFollower, TheAskingFollowerLearnsImmediatelyThatAnEntryIsCommitted)
   EXPECT_TRUE(a.TakeCallsTo("c").empty()) << "c already knows the commit index";
 }
 
+// Returns the commit index of each append that the leader has sent to the peer, and lets the peer accept them.
+std::vector<uint64_t> CommitsSentTo(DrivenNode& leader, const NodeId& peer) {
+  std::vector<uint64_t> commits;
+  for (const Call& call : leader.TakeCallsTo(peer)) {
+    commits.push_back(AppendIn(call).commit.value);
+    leader.Answer(call, Accept(leader.core().term().value));
+  }
+  return commits;
+}
+
+TEST(CommitNotice, OnlyAFollowerThatHasServedAReadLearnsOfLaterCommitsAtOnce) {
+  auto a = ReadyLeader();
+  a.Receive(kReadIndex);
+  CommitsSentTo(a, "c");
+  for (uint64_t index = 2; index < 5; ++index) {
+    a.Propose();
+    a.FinishWrites();
+    EXPECT_EQ(CommitsSentTo(a, "c"), std::vector{index - 1});
+    EXPECT_EQ(CommitsSentTo(a, "c"), std::vector{index});
+    EXPECT_TRUE(CommitsSentTo(a, "c").empty());
+    EXPECT_EQ(CommitsSentTo(a, "b"), std::vector{index - 1});
+    EXPECT_TRUE(CommitsSentTo(a, "b").empty());
+  }
+}
+
+TEST(CommitNotice, FollowerOrLearnerThatAcknowledgesAfterTheCommitGetsItThen) {
+  for (const char* members : {"abc", "ab+c"}) {
+    auto a = ReadyLeader({.servers = members[2] == '+' ? 2u : 3u});
+    if (members[2] == '+') a.ProposeMembers(members);
+    for (int round = 0; round < 3; ++round) {
+      a.FinishWrites();
+      for (const char* peer : {"b", "c"}) CommitsSentTo(a, peer);
+    }
+    a.Receive(ReadIndexRequest{.from = "c", .term = {members[2] == '+' ? 0u : 1u}});
+    for (const char* peer : {"b", "c", "c"}) CommitsSentTo(a, peer);
+    a.Propose();
+    a.FinishWrites();
+    CommitsSentTo(a, "b");
+    const uint64_t commit = a.core().commit().value;
+    ASSERT_EQ(commit, a.core().log().last().index.value);
+    EXPECT_EQ(CommitsSentTo(a, "c"), std::vector{commit - 1}) << members;
+    EXPECT_EQ(CommitsSentTo(a, "c"), std::vector{commit}) << members;
+  }
+}
+
+TEST(CommitNotice, NoneIsSentWhileAppendsFollowEachOther) {
+  auto a = ReadyLeader();
+  a.Receive(kReadIndex);
+  CommitsSentTo(a, "c");
+  a.Propose();
+  const Call first = a.TakeCallsTo("c").at(0);
+  a.Propose();
+  a.FinishWrites();
+  a.Answer(first, Accept(1));
+  ASSERT_EQ(a.core().commit(), Index{2});
+  for (const Call& call : a.TakeCallsTo("c")) EXPECT_FALSE(AppendIn(call).entries.empty());
+}
+
 TEST(ReadForAFollower, ARequestInAnEarlierTermConfirmsNothing) {
   auto a = ReadyLeader({.log = "1:1"});
   ASSERT_EQ(a.core().term(), Term{2});

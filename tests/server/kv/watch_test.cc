@@ -239,13 +239,13 @@ TEST_F(WatchTest, RoundsAreLessFrequentWithManyWatchers) {
   for (int i = 0; i < 1000; ++i) crowd.push_back(Watch("k"));
   for (int ms = 0; ms < 1000; ++ms) {
     Apply(EncodeClock({static_cast<uint64_t>(ms), 1}));
-    if (ms % 50 == 0) Put("k");
+    if (ms % 5 == 0) Put("k");
     Pass(milliseconds(1));
     crowd[0]->Read();
   }
   const int rounds = crowd[0]->woken;
-  EXPECT_GE(rounds, 2);
-  EXPECT_LE(rounds, 12) << "of 20 changes";
+  EXPECT_GE(rounds, 20) << "a pause delays the watchers of other keys too";
+  EXPECT_LE(rounds, 30) << "of 200 changes";
   crowd.resize(1);
   Pass();
   crowd[0]->Read();
@@ -265,14 +265,14 @@ TEST_F(WatchTest, UrgentRoundReplacesTheScheduledOne) {
   Put("k");
   Pass(milliseconds(1));
   ASSERT_EQ(crowd[0]->woken, 1);
-  Put("k");  // with this many watchers, the server waits about 1/3 s before it delivers a change
-  Pass(milliseconds(200));
+  Put("k");  // with this many watchers, the server waits about 40 ms before it delivers a change
+  Pass(milliseconds(25));
   for (int i = 0; i < 7; ++i) Put("k", std::string(100, 'v'));
   Pass(milliseconds(1));
   ASSERT_EQ(crowd[0]->woken, 2)
       << "an urgent round, because unpublished changes filled three quarters of the change log";
   Put("k");
-  Pass(milliseconds(200));
+  Pass(milliseconds(25));
   EXPECT_EQ(crowd[0]->woken, 2);
   Pass(seconds(1));
   EXPECT_EQ(crowd[0]->woken, 3);
@@ -381,6 +381,15 @@ class WatchMonitorTest : public WatchTest {
 TEST_F(WatchMonitorTest, NodeWithoutWatchersMakesNoReads) {
   Pass();
   EXPECT_EQ(node_.reads, 0);
+}
+
+// A leader sends its commits at once only to followers that have served a read in its term.
+TEST_F(WatchMonitorTest, NodeWithOnlyAStaleWatcherKeepsReadingSoThatANewLeaderLearnsOfIt) {
+  const auto client = Watch("k", ChangePosition{Index{1}}, /*stale=*/true);
+  Pass(seconds(1));
+  const int before = node_.reads;
+  Pass(milliseconds(250));
+  EXPECT_EQ(node_.reads, before + 1);
 }
 
 TEST_F(WatchMonitorTest, WatchesSurviveShortOutages) {
