@@ -1,7 +1,10 @@
 #include "base/json.h"
 
 #include <algorithm>
+#include <array>
+#include <charconv>
 #include <cstdint>
+#include <cstring>
 #include <nlohmann/json.hpp>
 #include <set>
 #include <type_traits>
@@ -32,6 +35,80 @@ size_t PlainPrefix(std::string_view text) {
       SkipBlocks(text, [](ByteBlock block) { return (block < 0x20) | (block == '"') | (block == '\\'); });
   const auto end = std::find_if(text.begin() + static_cast<ptrdiff_t>(plain), text.end(), NeedsEscape);
   return static_cast<size_t>(end - text.begin());
+}
+
+// From an escape on, this many bytes are converted with the tables below. Text with many escapes, such as JSON inside
+// JSON, then needs no branch for each of them, and text with few soon returns to the faster PlainPrefix.
+constexpr size_t kPieceBytes = 512;
+
+// How each byte is written in a string.
+struct Spelling {
+  char text[7];
+  uint8_t size;
+};
+constexpr auto kSpellings = [] {
+  constexpr std::string_view kHex = "0123456789abcdef";
+  std::array<Spelling, 256> all{};
+  for (size_t c = 0; c < all.size(); ++c) all[c] = {{static_cast<char>(c)}, 1};
+  for (size_t c = 0; c < 0x20; ++c) all[c] = {{'\\', 'u', '0', '0', kHex[c / 16], kHex[c % 16]}, 6};
+  for (size_t i = 0; i < kEscaped.size(); ++i) {
+    if (kEscaped[i] != '/') all[static_cast<uint8_t>(kEscaped[i])] = {{'\\', kLetters[i]}, 2};
+  }
+  return all;
+}();
+
+// What each byte in a string stands for, without and with a backslash before it. 0 for the closing quote, for \u, and
+// for invalid bytes.
+constexpr auto kMeanings = [] {
+  std::array<std::array<char, 2>, 256> all{};
+  for (size_t c = 0x20; c < all.size(); ++c) all[c][0] = c == '"' ? '\0' : static_cast<char>(c);
+  for (size_t i = 0; i < kEscaped.size(); ++i) all[static_cast<uint8_t>(kLetters[i])][1] = kEscaped[i];
+  return all;
+}();
+
+// Requires: `text` has at most kPieceBytes.
+void AppendEscaped(std::string& out, std::string_view text) {
+  char piece[kPieceBytes * sizeof kSpellings[0]];
+  char* end = piece;
+  for (const char c : text) {
+    const Spelling& spelling = kSpellings[static_cast<uint8_t>(c)];
+    std::memcpy(end, &spelling, sizeof spelling);
+    end += spelling.size;
+  }
+  out.append(piece, static_cast<size_t>(end - piece));
+}
+
+// Decodes up to kPieceBytes of a string, and returns how many it has read. Stops before all that kMeanings lacks.
+size_t AppendUnescaped(std::string& out, std::string_view text) {
+  char piece[kPieceBytes];
+  size_t read = 0, size = 0, after_backslash = 0;
+  for (const char c : text.substr(0, kPieceBytes)) {
+    piece[size] = kMeanings[static_cast<uint8_t>(c)][after_backslash];
+    if (piece[size] == '\0') break;
+    after_backslash = static_cast<size_t>(c == '\\') & ~after_backslash;
+    size += 1 - after_backslash;
+    ++read;
+  }
+  out.append(piece, size);
+  return read - after_backslash;
+}
+
+// Decodes the \u escape at the start of `text`, and returns its length. Returns 0 if there is none, or a surrogate.
+size_t AppendCodePoint(std::string& out, std::string_view text) {
+  constexpr size_t kLength = 6;
+  uint16_t code = 0;
+  if (text.size() < kLength || !text.starts_with("\\u")) return 0;
+  if (std::from_chars(text.data() + 2, text.data() + kLength, code, 16).ptr != text.data() + kLength) return 0;
+  if (code >= 0xD800 && code <= 0xDFFF) return 0;
+  const auto continuation = [code](int shift) { return static_cast<char>(0x80 | (code >> shift & 0x3F)); };
+  if (code < 0x80) {
+    out.push_back(static_cast<char>(code));
+  } else if (code < 0x800) {
+    out.append({static_cast<char>(0xC0 | code >> 6), continuation(0)});
+  } else {
+    out.append({static_cast<char>(0xE0 | code >> 12), continuation(6), continuation(0)});
+  }
+  return kLength;
 }
 
 // Removes ".0" from the end of a number, so that 40.0 counts as an integer.
@@ -67,13 +144,9 @@ void AppendJsonString(std::string& out, std::string_view text) {
     const size_t plain = PlainPrefix(text);
     out.append(text.substr(0, plain));
     if (plain == text.size()) break;
-    const size_t known = kEscaped.find(text[plain]);
-    if (known != kEscaped.npos) {
-      out.append({'\\', kLetters[known]});
-    } else {
-      absl::StrAppend(&out, "\\u00", absl::Hex(text[plain], absl::kZeroPad2));
-    }
-    text.remove_prefix(plain + 1);
+    const std::string_view piece = text.substr(plain, kPieceBytes);
+    AppendEscaped(out, piece);
+    text.remove_prefix(plain + piece.size());
   }
   out.push_back('"');
 }
@@ -247,19 +320,19 @@ class JsonDocument::FastReader {
   bool String(std::string_view& out) {
     if (!Take('"')) return false;
     out = TakePlain();
-    if (!Take('"')) {
+    if (rest_.starts_with('\\')) {
+      const bool is_first = document_.unescaped_.empty();
       std::string& text = document_.unescaped_.emplace_front(out);
-      while (Take('\\')) {
-        const size_t known = rest_.empty() ? kLetters.npos : kLetters.find(rest_.front());
-        if (known == kLetters.npos) return false;
-        text.push_back(kEscaped[known]);
-        rest_.remove_prefix(1);
+      if (is_first) text.reserve(out.size() + rest_.size());  // a large document usually has one large string
+      while (rest_.starts_with('\\')) {
+        const size_t read = rest_.starts_with("\\u") ? AppendCodePoint(text, rest_) : AppendUnescaped(text, rest_);
+        if (read == 0) return false;
+        rest_.remove_prefix(read);
         text.append(TakePlain());
       }
-      if (!Take('"')) return false;
       out = text;
     }
-    return IsUtf8(out);
+    return Take('"') && IsUtf8(out);
   }
   bool Integer(std::string_view& out) {
     const size_t sign = rest_.starts_with('-') ? 1 : 0;

@@ -31,6 +31,8 @@ namespace raftly {
 // Appends `text` as a JSON string, including the quotes. Requires: `text` is valid UTF-8.
 void AppendJsonString(std::string& out, std::string_view text);
 std::string JsonString(std::string_view text);
+// How many bytes to reserve for `text` as a JSON string, so that the usual number of escapes causes no copy.
+inline size_t UsualJsonStringSize(std::string_view text) { return text.size() + text.size() / 4 + 2; }
 // Returns a JSON array of strings. `Strings` is any container of strings.
 template <class Strings>
 std::string JsonStrings(const Strings& strings) {

@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include <array>
+#include <nlohmann/json.hpp>
 #include <random>
 
 #include "absl/strings/str_cat.h"
@@ -228,6 +229,47 @@ TEST(JsonString, EscapesOnlyWhatJsonRequires) {
   EXPECT_EQ(JsonString("\"\\/\b\f\n\r\t\x01\x1F\x7F\u00e4"), R"("\"\\/\b\f\n\r\t\u0001\u001f)"
                                                              "\x7F\u00e4\"");
   EXPECT_EQ(JsonStrings(std::array<std::string, 2>{"a", "\""}), R"(["a","\""])");
+}
+
+// Returns random fragments, between runs of letters that move them across the edges of blocks and of pieces.
+template <size_t kCount>
+std::string RandomText(std::mt19937_64& random, const std::array<std::string_view, kCount>& fragments) {
+  std::string text;
+  for (uint64_t n = random() % 6; n > 0; --n) {
+    text.append(random() % 2 == 0 ? random() % 20 : 500 + random() % 16, 'x');
+    for (uint64_t run = 1 + random() % 3; run > 0; --run) text += fragments.at(random() % kCount);
+  }
+  return text;
+}
+
+TEST(JsonString, WritesTheSameBytesAsNlohmann) {
+  constexpr std::array<std::string_view, 11> kFragments{
+      "\"", "\\", "/", "\n", "\b\f\r\t", "\x1F", std::string_view("\0", 1), "\x7F", "\u00e4", "\u20ac", "\U0001F600"};
+  std::mt19937_64 random(7);
+  for (int i = 0; i < 20'000; ++i) {
+    const std::string text = i < 1100 ? std::string(static_cast<size_t>(i), '\1') : RandomText(random, kFragments);
+    ASSERT_EQ(JsonString(text), nlohmann::json(text).dump());
+  }
+}
+
+TEST(JsonDocument, AcceptsAndDecodesTheSameStringsAsNlohmann) {
+  constexpr std::array<std::string_view, 30> kFragments{
+      R"(\")",     R"(\\)",      R"(\\\\)",   R"(\/)",     R"(\n)",     R"(\b\f\r\t)", R"(\u0000)",       R"(\u007f)",
+      R"(\u0080)", R"(\u07FF)",  R"(\u0800)", R"(\uD7ff)", R"(\ue000)", R"(\uffff)",   R"(\ud83d\ude00)", R"(\\u0041)",
+      "\u00e4",    "\U0001F600", "u",         "n",         R"(\ud83d)", R"(\ude00)",   R"(\u00)",         R"(\u-041)",
+      R"(\u0x41)", "\\",         "\"",        "\n",        "\xC3",      "\xA4"};
+  std::mt19937_64 random(7);
+  int valid = 0;
+  for (int i = 0; i < 40'000; ++i) {
+    const std::string text = R"({"s":")" + RandomText(random, kFragments) + R"("})";
+    const auto expected = nlohmann::json::parse(text, nullptr, /*allow_exceptions=*/false);
+    JsonDocument document(text);
+    ASSERT_EQ(document.ok(), !expected.is_discarded()) << text;
+    if (!document.ok()) continue;
+    ASSERT_EQ(document.object().Get<std::string>("s"), expected.at("s").get<std::string>()) << text;
+    ++valid;
+  }
+  EXPECT_GT(valid, 10'000);
 }
 
 TEST(Utf8, AcceptsExactlyTheSequencesThatRfc3629Allows) {

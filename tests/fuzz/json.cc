@@ -2,6 +2,7 @@
 // must stay the same when it is serialized and parsed again.
 #include <algorithm>
 #include <chrono>
+#include <nlohmann/json.hpp>
 #include <string>
 #include <utility>
 #include <vector>
@@ -41,6 +42,21 @@ void CheckStrings(const Fields& fields) {
   RAFTLY_CHECK(document.ok(), "a document with encoded strings is rejected");
   again.erase(again.begin());
   RAFTLY_CHECK(again == fields, "decoding encoded strings gives different ones");
+}
+
+// Compares the reader and the writer of strings with nlohmann's. The letters put the start of `input` on the edge of a
+// piece (kPieceBytes in base/json.cc).
+void CheckAgainstNlohmann(std::string_view input) {
+  const std::string inner = "\\n" + std::string(500 + input.size() % 16, 'x') + std::string(input);
+  if (IsUtf8(inner)) RAFTLY_CHECK(JsonString(inner) == nlohmann::json(inner).dump(), "nlohmann writes other bytes");
+  const auto expected = nlohmann::json::parse('"' + inner + '"', nullptr, /*allow_exceptions=*/false);
+  const std::string text = R"({"s":")" + inner + R"("})";
+  JsonDocument document(text);
+  const Fields fields = document.object().fields();
+  // nlohmann takes a zero byte after a value for the end of the document.
+  if (expected.is_string() && input.find('\0') == input.npos)
+    RAFTLY_CHECK(fields == Fields({{"s", expected.get_ref<const std::string&>()}}), "nlohmann reads another string");
+  RAFTLY_CHECK(!document.ok() || nlohmann::json::accept(text), "nlohmann rejects a document that we accept");
 }
 
 void CheckRules(const std::string& body) {
@@ -91,6 +107,7 @@ void CheckTimings(const std::string& body) {
 }  // namespace
 
 void FuzzJson(std::string_view input) {
+  CheckAgainstNlohmann(input);
   JsonDocument document(input);
   const Fields fields = document.object().fields();
   RAFTLY_CHECK(document.ok() || IsText(document.status()), "an error message is empty or not valid UTF-8");
@@ -108,6 +125,7 @@ void FuzzJson(std::string_view input) {
 std::vector<std::string> JsonSeeds() {
   return {
       R"({"value":"world"})",
+      R"(\"a\\\u00e4\n\u20AC\/)",
       R"({ "value" : "\u00e4\ud83d\ude00\"\\\/\b\f\n\r\t" , "key":"ä" })",
       R"({"a":-12,"b":1.5e-3,"c":true,"d":false,"e":null,"f":[1,[2,{"g":"h"}]],"a":18446744073709551615})",
       (R"({"rules":[{"id":"mine","from_node":"node1","to_node":"node2","action":"delay",)"

@@ -26,7 +26,7 @@ constexpr char kIndexHeader[] = "Raftly-Index";
 // Builds {"key":…,"value":…}, with "lease" if the key has one.
 std::string PairJson(std::string_view key, std::string_view value, LeaseId lease) {
   std::string json;
-  json.reserve(key.size() + value.size() + 24);
+  json.reserve(key.size() + UsualJsonStringSize(value) + 24);
   json += "{\"key\":";
   AppendJsonString(json, key);
   json += ",\"value\":";

@@ -38,7 +38,7 @@ Condition DecodeCondition(const JsonObject& command) {
 absl::StatusOr<std::string> EncodeWithValue(std::string_view head, std::string_view key, std::string_view value,
                                             const Condition& condition) {
   std::string out;
-  out.reserve(head.size() + key.size() + value.size() + 40);
+  out.reserve(key.size() + UsualJsonStringSize(value) + 160);  // also for a lease and an idempotency key
   out.append(head);
   AppendJsonString(out, key);
   out.append(R"(,"value":)");
@@ -122,10 +122,9 @@ std::string WithIdempotencyKey(std::string command, std::string_view key, std::o
   return WithField(std::move(command), "idempotency_index", index->value);
 }
 
-std::string WithoutIdempotencyIndex(std::string_view command) {
+std::string_view BeforeIdempotencyIndex(std::string_view command) {
   // This text cannot be part of a key or a value, because JSON strings escape their quotes.
-  const size_t field = command.rfind(R"(,"idempotency_index":)");
-  return field == std::string_view::npos ? std::string(command) : std::string(command.substr(0, field)) + '}';
+  return command.substr(0, command.rfind(R"(,"idempotency_index":)"));
 }
 
 // All nodes must agree on which commands are valid, even if they run different versions of Raftly. So if you change
@@ -151,9 +150,7 @@ Command DecodeCommand(std::string_view data) {
     command.delta = object.Get<int64_t>("by");
   } else if (op == "txn") {
     command = {.op = Command::Op::kTransaction, .key = {}, .idempotency_key = std::move(command.idempotency_key)};
-    auto transaction = ParseTransaction(data);
-    if (!transaction.ok()) return {};
-    command.transaction = std::make_shared<const Transaction>(*std::move(transaction));
+    command.transaction = std::make_shared<const Transaction>(ReadTransaction(object));
   } else if (op == "clock") {
     command = {.op = Command::Op::kClock, .key = {}};
     command.tick = {.from_ms = object.Get<uint64_t>("from"),

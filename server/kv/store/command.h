@@ -97,8 +97,9 @@ std::string WithLease(std::string command, LeaseId lease);
 std::string WithOwner(std::string command, LeaseOwner owner);
 // Adds an idempotency key to an encoded command. No field may be added after `index`.
 std::string WithIdempotencyKey(std::string command, std::string_view key, std::optional<Index> index = {});
-// Returns the encoded command as WithIdempotencyKey would have returned it without an index.
-std::string WithoutIdempotencyIndex(std::string_view command);
+// Returns the part of an encoded command before the index of its idempotency key, or all of it if it has no index. With
+// a closing brace, that part is the command as WithIdempotencyKey would have returned it without an index.
+std::string_view BeforeIdempotencyIndex(std::string_view command);
 
 // Decodes a command. Returns kNoOp if the data is invalid, so that every node ignores such an entry.
 Command DecodeCommand(std::string_view data);

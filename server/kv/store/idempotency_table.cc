@@ -10,7 +10,8 @@ IdempotentRequest IdempotentRequest::Of(const Command& command, std::string_view
   Fingerprint key = FingerprintOf(command.idempotency_key);
   key[0] ^= command.owner.value;
   // The index does not identify the write: a process that repeats the write of another one may know only its key.
-  return {key, (command.idempotency_index ? FingerprintOf(WithoutIdempotencyIndex(data)) : FingerprintOf(data))[0]};
+  const std::string_view write = command.idempotency_index ? BeforeIdempotencyIndex(data) : data;
+  return {key, FingerprintOf(write, write.size() < data.size() ? "}" : "")[0]};
 }
 
 std::optional<WriteOutcome> IdempotencyTable::Find(const IdempotentRequest& request) const {

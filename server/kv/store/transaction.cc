@@ -55,6 +55,7 @@ void AppendStep(std::string& out, const Step& step) {
   absl::StrAppend(&out, "{\"op\":\"", std::string(ToString(step.op)), "\",\"key\":");
   AppendJsonString(out, step.key);
   if (step.op == Op::kPut || step.op == Op::kAppend) {
+    if (out.size() < step.value.size()) out.reserve(out.size() + UsualJsonStringSize(step.value) + 256);
     out += ",\"value\":";
     AppendJsonString(out, step.value);
   }
