@@ -51,6 +51,7 @@ class KvReplica {
   RaftConsensus consensus_;
   ClusterClock clock_;
   WatchMonitor watch_monitor_;
+  KeepAliveBatcher keep_alives_;
   KvService service_;
 };
 
