@@ -27,7 +27,7 @@ END
 
 case ${1:-} in
   load) script=load.sh programs=(raftly-load raftly-etcd-load) ;;
-  etcd) script=etcd.sh programs=(raftly-load raftly-etcd-load) ;;
+  etcd) script=etcd.py programs=(raftly-load raftly-etcd-load) ;;
   library) script=library.sh programs=(raftly-library-bench) ;;
   failover) script=failover.sh programs=() ;;
   rolling) script=rolling.sh programs=(raftly-load) ;;
