@@ -35,7 +35,7 @@ std::string Usage(const std::string& program, const RunOptions& defaults, const 
       "                    (default: %s)\n"
       "  --no-shrink       do not search for a shorter run with the same failure\n"
       "  --trace           print a trace of each run\n"
-      "  --hashes          print a hash of each run's events, to compare two builds\n"
+      "  --hashes          print hashes of each seed's runs, to compare two builds\n"
       "  --verify-every N  run the first seed, every N-th seed and each failing seed\n"
       "                    twice, and compare the runs (default: %d; 0: never)\n"
       "  --without P,Q     switch off protections, to see the failures that they\n"

@@ -141,8 +141,10 @@ class SeedRunner {
     if (result.too_few_copies) ++too_few_copies_;
     if (result.outside_fault_model) ++outside_fault_model_;
     ShowProgress("");
-    if (options_.hashes)
-      out_ << absl::StrFormat("seed %d: hash %016x of %d events\n", seed, result.hash, result.events);
+    if (options_.hashes) {
+      out_ << absl::StrFormat("seed %d: hash %016x of %d events, %016x of states\n", seed, result.hash, result.events,
+                              result.state_hash);
+    }
     for (const std::string& line : result.trace) out_ << "  " << line << "\n";
     if (outcome.failure) {
       Explain(report_.failures.emplace_back(std::move(*outcome.failure)), result.first_violation);

@@ -44,6 +44,7 @@ class FoundingRun {
     Wait(random_.Chance(300) ? 10ms : 2s);
     for (int step = 0; step < kOperatorSteps && !scheduler_.stopped(); ++step) Operate();
     StartAfresh();
+    result_.hash = scheduler_.hash();
     return std::move(result_);
   }
 

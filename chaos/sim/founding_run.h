@@ -24,6 +24,7 @@ namespace raftly {
 struct FoundingResult {
   std::optional<Violation> violation;
   bool ended_early = false;
+  uint64_t hash = 0;  // of all events
   std::vector<std::string> trace;
 };
 

@@ -364,6 +364,7 @@ void AddStreamRun(const sim::ApplicationFactory& factory, const SimulationOption
 void AddFoundingRun(sim::AnyApplication& application, const SimulationOptions& options, SimulationResult& result) {
   const FoundingResult second = RunFounding(application, options.seed);
   result.has_extra_run = true;
+  result.state_hash = Mix64(result.state_hash ^ second.hash);
   SetViolation(result, second.violation);
   if (!second.violation) return;
   result.violation += " (in a second run, with empty nodes that do not join)";

@@ -53,9 +53,10 @@ struct SimulationResult {
   std::vector<uint64_t> contradicting;
   // The response that the model expects for the last operation in `contradicting`, if the model can tell.
   std::optional<std::string> expected_response;
-  uint64_t state_hash = 0;  // hash of all committed commands and of the digest after each of them
-  uint64_t faults = 0;      // see Nemesis::faults
-  uint64_t hash = 0;        // hash of all events
+  // Hash of all committed commands, of the digest after each of them, and of the events of the seed's further runs.
+  uint64_t state_hash = 0;
+  uint64_t faults = 0;  // see Nemesis::faults
+  uint64_t hash = 0;    // hash of all events
   uint64_t events = 0;
   Duration simulated{};
   size_t operations = 0;
