@@ -110,15 +110,17 @@ SimulationResult FirstFailure() {
 // RAFTLY_SEEDS chooses a longer run.
 TEST(DiskApplication, SurvivesCrashesInEachMethod) {
   const char* wanted = std::getenv("RAFTLY_SEEDS");  // NOLINT(concurrency-mt-unsafe)
-  std::vector<std::string> crashes;
-  for (uint64_t seed = 1; seed <= (wanted != nullptr ? std::stoull(wanted) : 20); ++seed) {
+  const uint64_t seeds = wanted != nullptr ? std::stoull(wanted) : 20;
+  std::set<std::string> spared = {"crashes in Apply", "crashes in Sync", "crashes in Load"};
+  // A crash in Load is rare, so the test goes on until it has seen one.
+  for (uint64_t seed = 1; seed <= seeds || (!spared.empty() && seed <= 200); ++seed) {
     const SimulationResult result =
-        RunSimulation(sim::FactoryOf<CounterOnDisk<DiskCounter>>(), {.seed = seed, .trace = seed <= 20});
+        RunSimulation(sim::FactoryOf<CounterOnDisk<DiskCounter>>(), {.seed = seed, .trace = !spared.empty()});
     EXPECT_EQ(result.violation, "") << "seed " << seed;
-    std::ranges::copy_if(result.trace, std::back_inserter(crashes),
-                         [](const std::string& line) { return line.find("the process crashes") != line.npos; });
+    for (const std::string& line : result.trace)
+      std::erase_if(spared, [&](const std::string& crash) { return line.find(crash) != line.npos; });
   }
-  for (const char* method : {"in Apply", "in Sync", "in Load"}) EXPECT_THAT(crashes, Contains(HasSubstr(method)));
+  EXPECT_THAT(spared, ::testing::IsEmpty());
 }
 
 // Each chunk takes longer than SnapshotPolicy::keep_unused, after which a peer deletes a full snapshot that nobody
