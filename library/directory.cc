@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "raft/machine/file_storage.h"
+#include "raft/adapter/file_storage.h"
 #include "raft/storage/data_directory.h"
 
 namespace raftly {

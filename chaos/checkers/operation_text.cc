@@ -2,7 +2,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
-#include "raft/machine/envelope.h"
+#include "raft/adapter/envelope.h"
 
 namespace raftly {
 

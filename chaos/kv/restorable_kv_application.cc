@@ -1,6 +1,6 @@
 #include "chaos/kv/restorable_kv_application.h"
 
-#include "server/admin/offline/restore.h"
+#include "server/app/offline/restore.h"
 #include "server/kv/store/idempotency_table.h"
 #include "server/kv/store/kv_state.h"
 

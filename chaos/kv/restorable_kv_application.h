@@ -1,5 +1,5 @@
 // The key-value server as raftly-sim tests it: with the server's own code for -restore. KvApplication cannot contain
-// that code, because the lab's engine has no server/admin.
+// that code, because the lab's engine has no server/app.
 #pragma once
 
 #include <string>

@@ -203,7 +203,7 @@ class SimCluster {
   // ---- Clients. `done` does not run if the node dies first.
 
   void Propose(int node, const std::string& command, Duration timeout, ProposeCallback done);
-  // Whether the node's state machine executes a command with a request id only once (raft/machine/envelope.h).
+  // Whether the node's state machine executes a command with a request id only once (raft/adapter/envelope.h).
   bool has_request_ids(int node) const { return machine(node).traits().has_request_ids; }
   // Performs a linearizable read. `done` receives the result of Application::Read.
   void Read(int node, const std::string& query, Duration timeout, ReadCallback done);

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "chaos/env/sim_disk.h"
-#include "raft/machine/file_storage.h"
+#include "raft/adapter/file_storage.h"
 
 namespace raftly {
 

@@ -7,7 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "chaos/checkers/operation_text.h"
-#include "raft/machine/envelope.h"
+#include "raft/adapter/envelope.h"
 #include "raft/state/errors.h"
 
 namespace raftly {

@@ -39,7 +39,7 @@ engine_part(kv_application chaos/kv/*.cc EXCEPT restorable_kv_application.cc)
 engine_part(simulator chaos/env/*.cc chaos/checkers/*.cc chaos/sim/*.cc)
 engine_part(kv server/kv/store/*.cc server/kv/cluster_clock.cc EXCEPT fingerprint.cc)
 engine_part(transport transport/*.cc)
-engine_part(machine raft/machine/*.cc EXCEPT adapter.cc)  # The adapter catches exceptions, which WebAssembly lacks.
+engine_part(adapter raft/adapter/*.cc EXCEPT adapter.cc)  # The adapter catches exceptions, which WebAssembly lacks.
 engine_part(node raft/state/*.cc raft/membership/*.cc raft/repair/*.cc raft/node/*.cc)
 engine_part(storage raft/storage/*.cc raft/storage/wal/*.cc)
 engine_part(json base/flags.cc base/json.cc base/json_writer.cc base/net/address.cc base/utf8.cc)

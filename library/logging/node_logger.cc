@@ -10,7 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
-#include "raft/machine/user_code.h"
+#include "raft/adapter/user_code.h"
 #include "raft/state/errors.h"
 
 namespace raftly {

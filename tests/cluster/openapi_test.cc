@@ -7,7 +7,7 @@
 #include <sstream>
 
 #include "library/logging/log.h"
-#include "server/admin/server.h"
+#include "server/app/server.h"
 #include "tests/cluster/support/openapi_spec.h"
 
 namespace raftly::test {

@@ -10,8 +10,8 @@
 
 #include "examples/sqlite/check.h"
 #include "examples/sqlite/retry.h"
+#include "raft/adapter/file_storage.h"
 #include "raft/env/posix_files.h"
-#include "raft/machine/file_storage.h"
 
 namespace raftly {
 namespace {

@@ -6,9 +6,9 @@
 #include "base/utf8.h"
 #include "raft/storage/identity.h"
 #include "raftly/advanced/check.h"
-#include "server/admin/config/options.h"
 #include "server/api/access/allowed_hosts.h"
 #include "server/api/access/tokens.h"
+#include "server/app/config/options.h"
 #include "tests/fuzz/input.h"
 #include "tests/fuzz/targets.h"
 

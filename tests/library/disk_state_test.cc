@@ -2,8 +2,8 @@
 #include <filesystem>
 #include <fstream>
 
+#include "raft/adapter/file_storage.h"
 #include "raft/env/posix_files.h"
-#include "raft/machine/file_storage.h"
 #include "tests/cluster/support/small_disk.h"
 #include "tests/library/cluster.h"
 #include "tests/support/disk_counter.h"

@@ -1,5 +1,5 @@
 // Backup, Restore, RecoverAlone and ChangeAddresses, and what raftly-server does with an application's directory.
-// tests/server/admin/interruption_test.cc interrupts these calls at every step.
+// tests/server/app/interruption_test.cc interrupts these calls at every step.
 #include <filesystem>
 
 #include "raft/storage/identity.h"

@@ -3,9 +3,9 @@
 #include <gtest/gtest.h>
 
 #include "chaos/env/sim_disk.h"
-#include "raft/machine/envelope.h"
-#include "raft/machine/file_storage.h"
-#include "raft/machine/request_table.h"
+#include "raft/adapter/envelope.h"
+#include "raft/adapter/file_storage.h"
+#include "raft/adapter/request_table.h"
 #include "tests/support/disk_counter.h"
 
 namespace raftly {

@@ -19,16 +19,16 @@ raftly_test(api_test
 raftly_test(server_fuzz_test SOURCES api/fuzz_client.cc api/fuzz_requests.cc api/http_fuzz_test.cc
             LIBS raftly_api raftly_json absl::str_format absl::strings)
 
-raftly_test(admin_test
-  SOURCES admin/log_test.cc admin/node_logger_test.cc ../core/support/driver.cc ../core/support/notation.cc
-          admin/data_dir_tools_test.cc admin/options_test.cc admin/local_address_test.cc
-          admin/interruption_test.cc ../library/journal.cc admin/cluster_joiner_test.cc
-          admin/memory_size_test.cc ../support/process.cc admin/flag_sources_test.cc admin/credentials_test.cc
+raftly_test(app_test
+  SOURCES app/log_test.cc app/node_logger_test.cc ../core/support/driver.cc ../core/support/notation.cc
+          app/data_dir_tools_test.cc app/options_test.cc app/local_address_test.cc
+          app/interruption_test.cc ../library/journal.cc app/cluster_joiner_test.cc
+          app/memory_size_test.cc ../support/process.cc app/flag_sources_test.cc app/credentials_test.cc
           ../support/certificates.cc
   LIBS raftly_server_lib httplib::httplib absl::strings OpenSSL::SSL)
 
 raftly_test(metrics_test
-  SOURCES admin/member_metrics_test.cc admin/metrics_test.cc ../core/support/driver.cc ../core/support/notation.cc ../node/node_cluster.cc
+  SOURCES app/member_metrics_test.cc app/metrics_test.cc ../core/support/driver.cc ../core/support/notation.cc ../node/node_cluster.cc
   LIBS raftly_server_lib raftly_node raftly_transport absl::strings)
 
 add_subdirectory(client)

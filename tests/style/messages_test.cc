@@ -31,9 +31,9 @@ constexpr const char* kSourcesOfStartErrors[] = {"base/flags.cc",
                                                  "raft/state/state_loader.cc",
                                                  "raft/storage",
                                                  "raft/storage/wal",
-                                                 "server/admin",
-                                                 "server/admin/config",
-                                                 "server/admin/offline",
+                                                 "server/app",
+                                                 "server/app/config",
+                                                 "server/app/offline",
                                                  "server/api/access/tokens.cc",
                                                  "base/net/address.cc",
                                                  "server/http/client/connect_error.cc",
@@ -49,12 +49,12 @@ constexpr const char* kSourcesOfStartErrors[] = {"base/flags.cc",
                                                  "base/net/tls_files.cc"};
 
 // These files are exempt from the search for start errors. They print help, advice, reports or the results of commands.
-const std::set<std::string> kFilesWithOtherTexts = {"server/admin/offline/addresses.cc",
-                                                    "server/admin/offline/data_dir_tools.cc",
-                                                    "server/admin/health_check.cc",
-                                                    "server/admin/node_reporter.cc",
-                                                    "server/admin/remedy.cc",
-                                                    "server/admin/config/usage.cc"};
+const std::set<std::string> kFilesWithOtherTexts = {"server/app/offline/addresses.cc",
+                                                    "server/app/offline/data_dir_tools.cc",
+                                                    "server/app/health_check.cc",
+                                                    "server/app/node_reporter.cc",
+                                                    "server/app/remedy.cc",
+                                                    "server/app/config/usage.cc"};
 
 fs::path Root() { return fs::canonical(fs::path(RAFTLY_TEST_SOURCE_DIR) / "../.."); }
 
@@ -86,7 +86,7 @@ TEST(Messages, EveryWarningAndErrorOfTheLogIsDocumented) {
     for (const Message& event : found) {
       // A log message must be a string literal, so that this test can look it up in the documentation. main.cc is
       // exempt, because it logs texts that are defined in options.cc. The next test checks those.
-      EXPECT_TRUE(!event.text.empty() || source.path == "server/admin/main.cc")
+      EXPECT_TRUE(!event.text.empty() || source.path == "server/app/main.cc")
           << source.path << ":" << event.line << ": the event of a log line must be a string literal";
     }
     ExpectDocumented(source, found);

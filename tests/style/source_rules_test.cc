@@ -23,7 +23,7 @@ std::vector<std::string> Including(const std::string& path, const std::string& i
 TEST(Layers, AFileIncludesFromItsOwnLayerOrBelow) {
   EXPECT_THAT(Including("raft/node/raft_node.cc", "raft/storage/wal/wal.h"), IsEmpty());
   EXPECT_THAT(Including("raft/storage/wal/wal.cc", "raft/env/files.h"), IsEmpty());
-  EXPECT_THAT(Including("server/admin/main.cc", "server/http/engine/http_server.h"), IsEmpty());
+  EXPECT_THAT(Including("server/app/main.cc", "server/http/engine/http_server.h"), IsEmpty());
   EXPECT_THAT(Including("tests/node/node_test.cc", "server/http/engine/http_server.h"), IsEmpty());
 }
 
@@ -37,7 +37,7 @@ TEST(Layers, IncludingAHigherLayerIsRejected) {
       {"server/api/api.cc", "tests/support/eventually.h"},      {"raft/node/raft_node.cc", "library/host.h"},
       {"include/raftly/sim/model.h", "chaos/sim/settings.h"},   {"chaos/sim/workload.cc", "chaos/kv/history.h"},
       {"chaos/story/story.cc", "lab/course/catalogue.h"},       {"library/node.cc", "server/kv/kv_service.h"},
-      {"raft/machine/adapter.cc", "raft/state/errors.h"}};
+      {"raft/adapter/adapter.cc", "raft/state/errors.h"}};
   for (const auto& [path, included] : upward)
     EXPECT_THAT(Including(path, included), ElementsAre(HasSubstr("is a higher layer"))) << path;
 }
@@ -95,7 +95,7 @@ TEST(Layers, RulesForSingleFoldersAndLibrariesAreChecked) {
 
 TEST(Words, SleepingIsRejected) {
   EXPECT_THAT(WhatIsWrong("tests/a_test.cc", "std::this_thread::sleep_for(1s);\n"), ElementsAre(HasSubstr("sleep")));
-  EXPECT_THAT(WhatIsWrong("server/admin/main.cc", "usleep(5);\n"), ElementsAre(HasSubstr("usleep")));
+  EXPECT_THAT(WhatIsWrong("server/app/main.cc", "usleep(5);\n"), ElementsAre(HasSubstr("usleep")));
 }
 
 TEST(Words, ReadingTheClockIsRejectedInCodeThatRunsInVirtualTime) {
@@ -191,7 +191,7 @@ TEST(Draws, TwoInADefinedOrderAreAllowed) {
 }
 
 TEST(Words, AViolationContainsTheLine) {
-  const std::vector<Violation> violations = Check({"server/admin/main.cc", "\n\nusleep(5);\n"});
+  const std::vector<Violation> violations = Check({"server/app/main.cc", "\n\nusleep(5);\n"});
   ASSERT_EQ(violations.size(), 1u);
   EXPECT_EQ(violations[0].line, 3u);
 }

@@ -54,7 +54,7 @@ class RawStateMachine {
     bool is_quick = false;
     // StateExporter::Verify checks the state, so the node regularly exports the state to find corruption.
     bool verifies_state = true;
-    // The state machine understands the request ids of raft/machine/envelope.h.
+    // The state machine understands the request ids of raft/adapter/envelope.h.
     bool has_request_ids = false;
   };
   virtual Traits traits() const { return {}; }

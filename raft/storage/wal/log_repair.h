@@ -41,7 +41,7 @@
 //   a corrupt snapshot; no other connects to the log       treats the entries before the log as a corrupt part
 //
 // "Gives up" means that the node stops with a DataLoss error. An operator must then replace its data
-// (server/admin/remedy.h).
+// (server/app/remedy.h).
 #pragma once
 
 #include <algorithm>

@@ -1,0 +1,92 @@
+#include "server/app/remedy.h"
+
+#include <set>
+
+#include <filesystem>
+#include "absl/strings/str_cat.h"
+#include "server/app/offline/addresses.h"
+
+namespace raftly {
+namespace {
+
+// Returns a shell command that starts this server without the flags that name other nodes, or that found a cluster. The
+// command contains all other flags, including those from the environment and the configuration file.
+std::string StartWithoutOthers(const Options& options) {
+  const std::set<std::string> omitted = {"config",          "peers",   "http-peers",           "join",
+                                         "join-token-file", "restore", "initial-cluster-state"};
+  std::string unset;
+  std::string command = "raftly-server";
+  const auto add = [&](const std::string& name, const std::string& value) {
+    absl::StrAppend(&command, " -", name, "=", ShellQuoted(value));
+  };
+  for (const auto& [name, value, origin] : options.flags) {
+    if (!omitted.contains(name)) {
+      add(name, value);
+    } else if (origin == VariableOf(name)) {
+      absl::StrAppend(&unset, "-u ", origin, " ");
+    }
+  }
+  if (options.own_grpc) add("peers", absl::StrCat(options.id, "=", ToString(*options.own_grpc)));
+  if (options.has_own_http_address)
+    add("http-peers", absl::StrCat(options.id, "=", ToString(options.http_peers.at(options.id))));
+  add("initial-cluster-state", "existing");
+  return unset.empty() ? command : absl::StrCat("env ", unset, command);
+}
+
+// Returns the HTTP address of another member, or a placeholder if none is known.
+std::string AnotherMember(const Options& options) {
+  if (options.join) return ToString(options.join->address);
+  for (const auto& [id, address] : options.http_peers) {
+    if (id != options.id) return ToString(address);
+  }
+  return absl::StrCat(kUnknownHost, ":<port>");
+}
+
+std::string RejoinCommands(const Options& options) {
+  const Advisor advisor = AdvisorOf(options);
+  const std::string other = AnotherMember(options);
+  // The derived host "localhost" is right only if the other nodes are on this machine too.
+  const bool is_local = StaysOnThisMachine(SplitAddress(other));
+  const Member own = (is_local ? FirstMembers(options) : advisor.given).at(options.id);
+  const Cure replace = ReplaceByItself({}, options.id, own);
+  return absl::StrCat("  ", advisor.CommandFor(replace, {{"", {.client_address = other}}}), "\n  ",
+                      StartWithoutOthers(options), " -join ",
+                      ShellQuoted((advisor.https ? "https://" : "http://") + other),
+                      advisor.needs_token ? " -join-token-file '<token-file>'" : "", "\n");
+}
+
+// The operator may run a command in another directory than the server.
+std::string Absolute(const std::string& path) {
+  std::error_code ignored;
+  return path.empty() ? path : std::filesystem::absolute(path, ignored).string();
+}
+
+}  // namespace
+
+Advisor AdvisorOf(const Options& options) {
+  std::map<NodeId, Member> given = FirstMembers(options);
+  // A node that has joined may know no host of its own, and derives "localhost".
+  if (IsWildcardHost(options.grpc.host) && !options.own_grpc && !options.has_own_http_address)
+    given[options.id].peer_address.clear();
+  if (IsWildcardHost(options.http.host) && !options.has_own_http_address) given[options.id].client_address.clear();
+  return {.given = std::move(given),
+          .data_dir = Absolute(options.data_dir),
+          .https = options.http_tls.configured(),
+          .ca_file = Absolute(options.tls.ca_certificates.path),
+          .needs_token = !options.tokens.path.empty()};
+}
+
+std::string RemedyFor(const absl::Status& why, const Options& options) {
+  if (const std::optional<Cure> cure = CureOf(why); cure && cure->kind == Cure::Kind::kRejoin)
+    return RejoinCommands(options);
+  if (!absl::IsDataLoss(why)) return {};
+  // We cannot tell whether the cluster has other members, so give advice for both cases. Even a node that was started
+  // without -peers and -join may have peers, because a restart does not need these flags.
+  return absl::StrCat(
+      "If there are other members and a majority of the voters is running, move the\n"
+      "damaged data away, and replace this member:\n  mv ",
+      ShellQuoted(options.data_dir), " ", ShellQuoted(options.data_dir + ".damaged"), "\n", RejoinCommands(options),
+      "Otherwise see docs/operations/recovery.md#a-lost-majority\n");
+}
+
+}  // namespace raftly

@@ -1,0 +1,18 @@
+// Tells the operator how to repair a node that cannot start, or has stopped, because of its data directory.
+#pragma once
+
+#include <string>
+
+#include "absl/status/status.h"
+#include "server/api/cluster/advisor.h"
+#include "server/app/config/options.h"
+
+namespace raftly {
+
+Advisor AdvisorOf(const Options& options);
+
+// Returns the lines that follow the error `why`, or "" if it is neither DataLoss nor has a Cure. The indented ones are
+// shell commands, in which the operator must fill in placeholders such as <token-file>.
+std::string RemedyFor(const absl::Status& why, const Options& options);
+
+}  // namespace raftly

@@ -1,0 +1,266 @@
+#include "server/app/server.h"
+
+#include <chrono>
+#include <memory>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/str_cat.h"
+#include "library/randomness.h"
+#include "raft/state/errors.h"
+#include "server/api/api.h"
+#include "server/app/cluster_joiner.h"
+#include "server/app/config/credentials.h"
+#include "server/app/node_environment.h"
+#include "server/app/node_reporter.h"
+#include "server/app/remedy.h"
+#include "server/app/replica_config.h"
+#include "server/app/telemetry.h"
+#include "server/http/engine/http_server.h"
+#include "server/kv/kv_replica.h"
+
+namespace raftly {
+namespace {
+
+using std::chrono::milliseconds;
+
+// Time limits for the steps of a shutdown. Their sum must stay below the 5 s after which main.cc forces an exit.
+constexpr milliseconds kDrain{2000};             // how long a shutdown waits for requests in progress
+constexpr milliseconds kFinalDrainTimeout{500};  // how long a shutdown waits to send the last responses
+// After transferring leadership, a stopping node waits at least this long for commands that followers still forward.
+constexpr milliseconds kForwardedGracePeriod{50};
+constexpr milliseconds kShutdownTransferTimeout{1500};  // how long a shutdown waits for the leadership transfer
+// How long a starting server waits for a leader before it accepts clients. An election usually takes less time.
+constexpr milliseconds kStartupLeaderTimeout{500};
+
+class FatalObserver : public NodeObserver {
+ public:
+  explicit FatalObserver(std::function<void(const absl::Status&)> on_fatal) : on_fatal_(std::move(on_fatal)) {}
+  void OnEvent(const NodeEvent& event) override {
+    if (const auto* fatal = std::get_if<FatalError>(&event)) on_fatal_(fatal->why);
+  }
+
+ private:
+  const std::function<void(const absl::Status&)> on_fatal_;
+};
+
+ApiConfig ApiConfigOf(const Options& options, const Credentials& credentials) {
+  ApiConfig config{.version = RAFTLY_VERSION,
+                   .self = options.id,
+                   .http_addresses = options.http_peers,
+                   .data_dir = options.data_dir,
+                   .timings = options.timings,
+                   .hosts = AllowedHosts(DefaultAllowedHosts(options), options.allowed_hosts),
+                   .chaos = options.chaos,
+                   .tls = [&credentials] { return credentials.peer_http_tls(); },
+                   .new_unique_id = NewUniqueId,
+                   .advisor = AdvisorOf(options)};
+  for (const auto& [id, address] : options.peers) config.others.push_back(id);
+  return config;
+}
+
+}  // namespace
+
+// Owns all components of a server and wires them together.
+class Server::Impl {
+ public:
+  Impl(const Options& options, const Logger& log, std::function<void(const absl::Status&)> on_fatal)
+      : options_(options),
+        log_(log),
+        credentials_(options_, log),
+        environment_(options_, log, credentials_.peers(),
+                     [this](const NodeId& node, const std::string& why) {
+                       telemetry_.OnPeerIdentityMismatch(node, why, environment_.loop().Now());
+                     }),
+        replica_(ReplicaConfig(options_), environment_.get(), environment_.watch_loop()),
+        api_(WithCallbacks(ApiConfigOf(options_, credentials_)), replica_, environment_.get(), environment_.rules(),
+             environment_.network()),
+        reporter_(
+            options_, credentials_, replica_, api_, [this] { return environment_.peer_port().error; },
+            [this](const NodeId& peer) { return environment_.CheckConnection(peer); }),
+        telemetry_(options_, log, environment_, replica_, api_),
+        fatal_([this, on_fatal = std::move(on_fatal)](const absl::Status& why) {
+          IsStorageLost(why) ? RejectClients() : on_fatal(why);
+        }),
+        http_({.listen = options_.http,
+               .headers = {{"Raftly-Node", options_.id}},
+               .tls = credentials_.http(),
+               .idle_timeout = std::chrono::ceil<milliseconds>(options_.http_idle_timeout)},
+              api_.application()) {
+    replica_.AddObserver(reporter_);
+    // This observer exits the process on a fatal error. Add it last, so that the other observers log the error first.
+    replica_.AddObserver(fatal_);
+    api_.SetTokens(credentials_.tokens());
+  }
+
+  ~Impl() { Stop(); }
+
+  absl::Status Start() {
+    if (!credentials_.status().ok()) return credentials_.status();
+    if (auto status = ReadJoinToken(); !status.ok()) return status;
+    // Bind the HTTP port first, so that a server started twice by mistake fails before it touches the data directory.
+    if (auto status = http_.Bind(); !status.ok()) return status;
+    LogListening(log_, "clients", options_.http, {http_.bound_address()});
+    if (auto status = replica_.Start(); !status.ok()) return status;
+    api_.Start();
+    AwaitLeader();
+    if (auto status = http_.Start(); !status.ok()) return status;
+    if (options_.join) Join();
+    credentials_.Watch([this](std::shared_ptr<const TokenTable> tokens) { api_.SetTokens(std::move(tokens)); });
+    return absl::OkStatus();
+  }
+
+  void ReloadCredentials() { credentials_.Reload(); }
+  size_t max_connections() const { return http_.max_connections(); }
+  std::vector<std::string> paths() { return api_.router().paths(); }
+
+  void Stop() {
+    if (stopped_) return;
+    stopped_ = true;
+    if (joiner_ != nullptr) joiner_->Stop();
+    credentials_.Stop();
+    const bool transferred = TransferLeadership();
+    const Time drained_by = Now() + kDrain;
+    api_.EndStreams();
+    replica_.watch_hub().Stop();
+    const bool drained = http_.Drain(drained_by);
+    if (!drained)
+      log_.Warn("requests did not finish before the shutdown: their clients are told that the outcome is unknown");
+    if (transferred) AwaitForwarded(drained_by);
+    replica_.service().Stop();
+    api_.CancelCalls();
+    replica_.node().Stop();
+    http_.Drain(Now() + kFinalDrainTimeout);
+    http_.Stop();
+    api_.Stop();
+    environment_.Stop();
+  }
+
+ private:
+  ApiConfig WithCallbacks(ApiConfig config) {
+    config.peer_port_error = [this] { return environment_.peer_port().error; };
+    config.on_request_completed = [this](const CompletedRequest& served) {
+      reporter_.OnRequestCompleted(served);
+      telemetry_.OnRequestCompleted(served);
+    };
+    config.own_report = [this] { return reporter_.Report(); };
+    config.on_rejected = [this](const HttpRequest& request, int status) { telemetry_.OnRejected(request, status); };
+    config.on_fault_changed = [this](const HistoryEvent& event) {
+      if (event.severity == Severity::kInfo) return log_.Info("network fault ended", {{"event", event.text}});
+      log_.Warn("network fault injected", {{"event", event.text}});
+    };
+    return config;
+  }
+
+  // A node that has lost its storage does not exit. Its memory may hold the last copy of the data, the health
+  // assessment needs its report, and a supervisor would restart it on an empty or wrong directory.
+  void RejectClients() {
+    replica_.service().Stop();
+    replica_.watch_hub().Stop();
+  }
+
+  Time Now() { return environment_.loop().Now(); }
+  NodeStatus status() { return replica_.node().status(); }
+
+  // Sleeps for 5 ms between two checks of a polling loop. Wakes early if the leader changes.
+  void Pause() { replica_.leaders().Await(replica_.leaders().view().version, Now() + milliseconds(5)); }
+
+  absl::Status ReadJoinToken() {
+    if (options_.join_token.path.empty()) return absl::OkStatus();
+    auto token = ReadTlsFile(options_.join_token);
+    if (!token.ok()) return token.status();
+    join_token_ = std::string(absl::StripAsciiWhitespace(*token));
+    if (!join_token_.empty()) return absl::OkStatus();
+    return absl::InvalidArgumentError(
+        absl::StrCat("flag -join-token-file: \"", options_.join_token.path, "\": the file is empty"));
+  }
+
+  // Waits until a restarted node knows a leader and has caught up, so that it can answer its first clients. Gives up
+  // after kStartupLeaderTimeout, because operators need the HTTP API even if there is no leader.
+  void AwaitLeader() {
+    const auto can_answer = [this] {
+      const NodeStatus now = status();
+      return now.last_index == Index{0} || now.repairing || (!now.leader.empty() && now.ready);
+    };
+    const Time until = Now() + kStartupLeaderTimeout;
+    while (!can_answer() && Now() < until) Pause();
+  }
+
+  void Join() {
+    // The other cluster would add a node that can never accept its log.
+    if (const NodeStatus now = status();
+        now.may_vote && now.members->nodes.size() == 1 && now.members->nodes.contains(options_.id)) {
+      return log_.Warn(
+          "-join is ignored: the data directory holds a cluster of only this node; to join another, empty it",
+          {{"data_dir", options_.data_dir}});
+    }
+    joiner_ = std::make_unique<ClusterJoiner>(
+        options_, status().incarnation, join_token_,
+        ClusterJoiner::Dependencies{
+            .is_member = [this] { return IsMember(); },
+            .has_joined_before = [this] { return status().members->nodes.contains(options_.id); },
+            .introduce = [this](std::set<NodeId> members) { replica_.node().IntroduceMembers(std::move(members)); },
+            .tls = credentials_.peer_http_tls(),
+            .on_rejected = [this](const absl::Status& why) { fatal_.OnEvent(FatalError{why}); }},
+        log_);
+  }
+
+  // Whether this node, with its current data directory, is a cluster member. Returns false while no leader is known,
+  // because our member list may then be outdated.
+  bool IsMember() {
+    const NodeStatus now = status();
+    if (now.leader.empty()) return false;
+    const auto own = now.members->nodes.find(now.id);
+    return own != now.members->nodes.end() && own->second.incarnation == now.incarnation;
+  }
+
+  // Transfers leadership before this node stops, so that the cluster needs no election. Returns true if another node
+  // now leads, and false if this node was not the leader, is the only voter, or the transfer has failed.
+  bool TransferLeadership() {
+    const NodeStatus now = status();
+    if (now.role != Role::kLeader || now.members->configuration.voters == std::set<NodeId>{now.id}) return false;
+    const auto leader = api_.node().TransferLeadership({}, kShutdownTransferTimeout);
+    if (!leader.ok())
+      log_.Warn("leadership transfer before the shutdown failed: the cluster has to elect a leader",
+                {{"reason", leader.status().ToString()}});
+    return leader.ok();
+  }
+
+  // Lets forwarded commands finish before shutdown. Followers keep forwarding to this node for a moment after it has
+  // transferred leadership. So this waits for at least kForwardedGracePeriod, and until all commands are answered.
+  // Gives up at `deadline`.
+  void AwaitForwarded(Time deadline) {
+    const Time earliest = Now() + kForwardedGracePeriod;
+    while (Now() < deadline && (Now() < earliest || status().open_proposals > 0)) Pause();
+  }
+
+  const Options options_;
+  const Logger& log_;
+  bool stopped_ = false;
+  std::string join_token_;
+
+  Credentials credentials_;
+  NodeEnvironment environment_;
+  KvReplica replica_;
+  Api api_;
+  NodeReporter reporter_;
+  Telemetry telemetry_;
+  FatalObserver fatal_;
+  HttpServer http_;
+  std::unique_ptr<ClusterJoiner> joiner_;
+};
+
+Server::Server(const Options& options, const Logger& log, std::function<void(const absl::Status&)> on_fatal)
+    : impl_(std::make_unique<Impl>(options, log, std::move(on_fatal))) {}
+Server::~Server() = default;
+
+absl::Status Server::Start() { return impl_->Start(); }
+size_t Server::max_connections() const { return impl_->max_connections(); }
+std::vector<std::string> Server::paths() const { return impl_->paths(); }
+void Server::ReloadCredentials() { impl_->ReloadCredentials(); }
+void Server::Stop() { impl_->Stop(); }
+
+}  // namespace raftly

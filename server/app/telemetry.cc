@@ -1,0 +1,84 @@
+#include "server/app/telemetry.h"
+
+#include <chrono>
+
+#include "absl/strings/str_cat.h"
+#include "server/app/remedy.h"
+
+namespace raftly {
+namespace {
+
+NodeLogger::Advice AdviceOf(const Options& options) {
+  const Advisor advisor = AdvisorOf(options);
+  const auto describe = [advisor](const Cure& cure, const Members& members) {
+    return LogField("command", advisor.CommandFor(cure, members.nodes));
+  };
+  return {.self = options.id, .given = advisor.given, .describe = describe, .joins = options.join.has_value()};
+}
+
+void WriteAccessLog(const Logger& log, const CompletedRequest& served) {
+  if (!log.IsEnabled(LogLevel::kDebug)) return;
+  const auto us = std::chrono::duration_cast<std::chrono::microseconds>(served.took).count();
+  log.Debug("request", {{"method", std::string(served.method)},
+                        {"path", std::string(served.target.substr(0, served.target.find('?')))},
+                        {"status", std::to_string(served.status)},
+                        {"us", std::to_string(us)}});
+}
+
+// Logs a request for the audit log (docs/security.md). Omits its query and headers, because they may contain secrets.
+void WriteAuditLine(const Logger& log, std::string_view what, const HttpRequest& request, int status) {
+  constexpr size_t kMaxPath = 200;
+  log.Info(what, {{"name", request.caller == nullptr ? "" : request.caller->name},
+                  {"address", request.client == nullptr ? "" : request.client->address},
+                  {"request", absl::StrCat(request.method, " ", std::string(request.path().substr(0, kMaxPath)))},
+                  {"status", std::to_string(status)}});
+}
+
+}  // namespace
+
+Telemetry::Telemetry(const Options& options, const Logger& log, const NodeEnvironment& environment, KvReplica& replica,
+                     Api& api)
+    : log_(log),
+      metrics_({.version = RAFTLY_VERSION,
+                .self = options.id,
+                .data_dir = options.data_dir,
+                .snapshot_log_bytes = Mebibytes(options.snapshot_log_mib),
+                .store = [&replica] { return replica.store().stats(); },
+                .wal = [&replica] { return replica.node().wal_stats(); },
+                .log_since_snapshot = [&replica] { return replica.node().status().log_since_snapshot; },
+                .memory = [&replica] { return replica.node().status().memory; },
+                .peer_port = [&environment] { return environment.peer_port(); },
+                .status = [&replica] { return replica.node().status(); },
+                .event_streams = [&api] { return api.event_streams(); },
+                .watchers = [&replica] { return replica.watch_hub().watchers(); },
+                .log_lines_dropped = [&log] { return log.dropped(); },
+                .health = [&api] { return api.health(); }}),
+      node_logger_(log, AdviceOf(options)) {
+  replica.AddObserver(metrics_.node());
+  replica.AddObserver(metrics_.snapshots());
+  replica.AddObserver(metrics_.integrity());
+  replica.AddObserver(node_logger_);
+  api.router().AddPriority("GET", "/metrics", [this](const HttpRequest&) {
+    return HttpResponse{.body = metrics_.Render(), .content_type = std::string(Metrics::kContentType)};
+  });
+  metrics_.http().AddRoutes(api.router().paths());
+}
+
+void Telemetry::OnRequestCompleted(const CompletedRequest& served) {
+  metrics_.http().OnRequestCompleted(served.route, served.method, served.status, served.took);
+  WriteAccessLog(log_, served);
+  const bool rejected = served.status == 401 || served.status == 403 || served.status == 429;
+  if (served.changes_cluster && !rejected)
+    WriteAuditLine(log_, "administrative request", *served.request, served.status);
+}
+
+void Telemetry::OnRejected(const HttpRequest& request, int status) const {
+  WriteAuditLine(log_, "request rejected", request, status);
+}
+
+void Telemetry::OnPeerIdentityMismatch(const NodeId& node, const std::string& why, Time now) {
+  node_logger_.OnPeerIdentityMismatch(node, why, now);
+  metrics_.node().OnEvent(RequestMisdirected{node, why});
+}
+
+}  // namespace raftly
