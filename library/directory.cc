@@ -36,7 +36,7 @@ absl::Status ClaimState(FileSystem& files, const std::string& data_dir) {
   if (*has_files && !files.Read(MarkerOfNewState(data_dir)).ok()) {
     return absl::FailedPreconditionError(
         StateDirectory(data_dir) +
-        ": contains files, but the log is missing; to found a cluster with this data, call Adopt on one node; "
+        ": contains files, but the log is missing; to bootstrap a cluster from this data, call Adopt on one node; "
         "otherwise bring the log back, or join with an empty directory");
   }
   const absl::Status status = files.CreateDirectory(StateDirectory(data_dir));

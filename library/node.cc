@@ -383,11 +383,11 @@ Node::Status RunningNode::status() const {
   result.role = raft.role;
   result.leader = raft.leader;
   result.ready = raft.ready;
-  if (!raft.held_back_by.empty()) {
-    result.held_back =
-        absl::FailedPreconditionError(absl::StrCat("a cluster exists on ", absl::StrJoin(raft.held_back_by, ", "),
-                                                   ", so this empty node founds none: to join it, call AddMember on "
-                                                   "its leader; if it is gone for good, restart this node"));
+  if (!raft.bootstrap_blocked_by.empty()) {
+    result.bootstrap_blocked = absl::FailedPreconditionError(
+        absl::StrCat("bootstrap is blocked: this node is empty, and a cluster exists on ",
+                     absl::StrJoin(raft.bootstrap_blocked_by, ", "),
+                     "; to join it, call AddMember on its leader; if it is gone for good, restart this node"));
   }
   if (raft.role == Role::kLeader) DescribeReplication(raft, result.members);
   return result;

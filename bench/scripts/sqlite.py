@@ -101,8 +101,8 @@ def report(name, value, unit):
 
 
 def measure(home, mib, nodes):
-    *founders, fourth = free_addresses(4)
-    nodes += [Node(home, address, *founders) for address in founders]
+    *initial, fourth = free_addresses(4)
+    nodes += [Node(home, address, *initial) for address in initial]
     nodes[0].write("CREATE TABLE t(value)")
     term = int(nodes[0].ask("term"))
 
@@ -148,15 +148,15 @@ def measure(home, mib, nodes):
         node.reset_peak_memory()
     began = time.monotonic()
     at_rest = max(node.disk_bytes() for node in nodes)
-    nodes.append(Node(home, fourth, "--join", *founders))
+    nodes.append(Node(home, fourth, "--join", *initial))
     with peak_disk_bytes(nodes) as disks:
         wait_until_current(nodes[3])
     report("time to join", time.monotonic() - began, "s")
-    report("disk of a founder at rest", at_rest / MIB, "MiB")
-    report("peak disk of the sender and the other founders", max(disks[:3]) / MIB, "MiB")
+    report("disk of an initial member at rest", at_rest / MIB, "MiB")
+    report("peak disk of the three initial members", max(disks[:3]) / MIB, "MiB")
     report("peak disk of the receiver", disks[3] / MIB, "MiB")
     peaks = [node.counter("status", "VmHWM") / 1024 for node in nodes]
-    report("peak memory of the sender and the other founders", max(peaks[:3]), "MiB")
+    report("peak memory of the three initial members", max(peaks[:3]), "MiB")
     report("peak memory of the receiver", peaks[3], "MiB")
 
     began = time.monotonic()

@@ -33,10 +33,10 @@ bool RepairsWithoutKnownMembers(const SimCluster& cluster, int node) {
   if (!cluster.up(node) || cluster.leader() < 0) return false;
   const NodeStatus status = cluster.status(node);
   if (!status.repairing) return false;
-  const std::vector<NodeId> founders = cluster.ConfigOf(node).core.peers;
+  const std::vector<NodeId> initial_members = cluster.ConfigOf(node).core.peers;
   for (int peer = 0; peer < cluster.size(); ++peer) {
     const bool is_known =
-        status.members->nodes.contains(cluster.id(peer)) || std::ranges::count(founders, cluster.id(peer)) > 0;
+        status.members->nodes.contains(cluster.id(peer)) || std::ranges::count(initial_members, cluster.id(peer)) > 0;
     if (peer != node && is_known && cluster.IsMember(peer)) return false;
   }
   return true;

@@ -596,10 +596,10 @@ void SimCluster::CheckFaultModel(int node) {
 
 // Whether the node can repair its damaged files without an operator. It can ask only the members that it knows.
 bool SimCluster::CanBeRepaired(int node) {
-  const std::vector<NodeId> founders = ConfigOf(node).core.peers;
+  const std::vector<NodeId> initial_members = ConfigOf(node).core.peers;
   std::vector<SurvivingData> peers;
   for (int peer = 0; peer < size(); ++peer) {
-    const bool is_known = std::count(founders.begin(), founders.end(), id(peer)) > 0 ||
+    const bool is_known = std::count(initial_members.begin(), initial_members.end(), id(peer)) > 0 ||
                           (up(node) && status(node).members->nodes.contains(id(peer)));
     if (peer == node || !is_known || !IsMember(peer) || !is_deployed(peer)) continue;
     peers.push_back(FindSurvivingData(disk(peer), ConfigOf(peer).data_dir));

@@ -59,7 +59,7 @@ class SimCluster {
   int members() const { return settings_.nodes; }
   // Whether the node is supposed to be running. False for a spare node before Join() and for any node after Retire().
   bool is_deployed(int node) const { return machines_[node]->is_deployed; }
-  // True while the node is barred from voting because it lost its data directory, which recorded its earlier votes.
+  // True while the node may not vote because it lost its data directory, which recorded its earlier votes.
   bool lost_directory(int node) const { return machines_[node]->lost_directory; }
   const NodeId& id(int node) const { return ids_[node]; }
   // Returns -1 if there is no such node.

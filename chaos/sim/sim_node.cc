@@ -307,7 +307,7 @@ void SimCluster::Tap::Call(const NodeId& to, Request request, Duration timeout, 
   if (vote != nullptr && !vote->pre_vote && run_.alive) {
     cluster_.safety_checker_.OnVote(run_.index, vote->term, vote->candidate);
   }
-  if (IsVoteOrInquiry(request) && HeaderOf(request).wants_peer_info) {
+  if (IsVoteOrIdentify(request) && HeaderOf(request).wants_peer_info) {
     done = [this, peer = cluster_.IndexOf(to), inner = std::move(done)](absl::StatusOr<Reply>&& reply) mutable {
       // If `peer` does not answer, stop its clones, which are extra processes that run on copies of its data. Raftly
       // detects a clone only while the original node answers, so it cannot guarantee safety otherwise.

@@ -9,7 +9,7 @@
 #include "chaos/checkers/linearizability_checker.h"
 #include "chaos/checkers/safety_checker.h"
 #include "chaos/env/sim_scheduler.h"
-#include "chaos/sim/founding_run.h"
+#include "chaos/sim/bootstrap_run.h"
 #include "chaos/sim/liveness_checker.h"
 #include "chaos/sim/nemesis.h"
 #include "chaos/sim/restores.h"
@@ -33,7 +33,7 @@ constexpr int kRoundsOfKeepingUp = 20;
 // One in so many seeds of an application on disk gets a second run for snapshot streams.
 constexpr uint64_t kStreamRunEvery = 3;
 // One in so many seeds gets a second run in which empty nodes start without `join`.
-constexpr uint64_t kFoundingRunEvery = 4;
+constexpr uint64_t kBootstrapRunEvery = 4;
 
 // With nullopt, the run has passed.
 void SetViolation(SimulationResult& result, std::optional<Violation> violation) {
@@ -361,8 +361,8 @@ void AddStreamRun(const sim::ApplicationFactory& factory, const SimulationOption
   result.trace.insert(result.trace.end(), second.trace.begin(), second.trace.end());
 }
 
-void AddFoundingRun(sim::AnyApplication& application, const SimulationOptions& options, SimulationResult& result) {
-  const FoundingResult second = RunFounding(application, options.seed);
+void AddBootstrapRun(sim::AnyApplication& application, const SimulationOptions& options, SimulationResult& result) {
+  const BootstrapResult second = RunBootstrap(application, options.seed);
   result.has_extra_run = true;
   result.state_hash = Mix64(result.state_hash ^ second.hash);
   SetViolation(result, second.violation);
@@ -467,8 +467,8 @@ SimulationResult RunSimulation(const sim::ApplicationFactory& factory, const Sim
   // If a protection is off, the likely cause is in Raft, so advice about the application would mislead.
   if (options.protections == Protections{} && result.first_violation)
     result.advice = AdviceFor(*result.first_violation);
-  if (goes_on() && options.seed % kFoundingRunEvery == 0 && options.protections == Protections{})
-    AddFoundingRun(*application, options, result);
+  if (goes_on() && options.seed % kBootstrapRunEvery == 0 && options.protections == Protections{})
+    AddBootstrapRun(*application, options, result);
   return result;
 }
 

@@ -66,7 +66,7 @@ struct SimulationResult {
   // True if the run passed and a second one followed, with a cluster that was restored from a backup. The verdict is
   // then that of the second run. `hash`, `events` and `faults` still describe the first, which the lab can repeat.
   bool restored = false;
-  // Likewise, if another kind of run followed (stream_run.h, founding_run.h).
+  // Likewise, if another kind of run followed (stream_run.h, bootstrap_run.h).
   bool has_extra_run = false;
   std::vector<std::string> trace;  // empty unless SimulationOptions::trace is set
 };

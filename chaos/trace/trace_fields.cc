@@ -34,7 +34,7 @@ struct Content {
     fields.Set(field::kLast, {m.last_log.index.value, m.last_log.term.value});
   }
   // A trace shows the messages as they are on the wire.
-  void operator()(const Inquiry&) const { (*this)(VoteRequest{.pre_vote = true}); }
+  void operator()(const IdentifyRequest&) const { (*this)(VoteRequest{.pre_vote = true}); }
   void operator()(const AppendRequest& m) const {
     fields.Set(field::kKind, m.entries.empty() ? "heartbeat" : "append");
     fields.Set(field::kTerm, m.term.value);

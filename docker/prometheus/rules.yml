@@ -103,7 +103,7 @@ groups:
             directory, replace it as a member.
 
       - alert: RaftlyNodeCutOff
-        expr: max by (job, node) (raftly:health_problem{kind=~"not_acknowledging|directory_lost|held_back|address_wrong"})
+        expr: max by (job, node) (raftly:health_problem{kind=~"not_acknowledging|directory_lost|bootstrap_blocked|address_wrong"})
         for: 30s
         labels: { severity: warning }
         annotations:

@@ -88,9 +88,9 @@ class Node {
     bool removed = false;
     std::map<NodeId, Member> members;
     absl::Status error;  // why the node has stopped; OK while it runs
-    // An error while this node is empty and founds no cluster, because other nodes have one. The message names them,
-    // and says what to do. The node keeps running.
-    absl::Status held_back = {};
+    // An error while this node is empty and may not bootstrap a cluster, because other nodes have one. The message
+    // names them, and says what to do. The node keeps running.
+    absl::Status bootstrap_blocked = {};
     // The differences that this node has found while it led. They are kept until it restarts, and stop no node.
     std::map<NodeId, Difference> differences = {};
   };

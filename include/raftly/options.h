@@ -33,9 +33,9 @@ struct NodeOptions {
   std::string directory = {};
   // A name for the application, such as "counter". A node refuses the directories and snapshots of other applications.
   std::string application = {};
-  // The address of each member as "host:port", including this node. All founders of a cluster must pass the same map.
-  // Later starts take the other members from the log. A node that has founded its cluster alone refuses to start with
-  // other members until one has joined.
+  // The address of each member as "host:port", including this node. All initial members must pass the same map.
+  // Later starts take the other members from the log. A node that has bootstrapped its cluster alone refuses to start
+  // with other members until one has joined.
   std::map<NodeId, std::string> members = {};
 
   // Set this for a node that joins a running cluster, or that replaces its lost directory. `members` then needs this

@@ -231,12 +231,12 @@ void NodeLogger::On(const DirectoryLost& event) {
              {HowToReplace(event.node), {"see", "docs/operations/recovery.md#a-lost-data-directory"}});
 }
 
-void NodeLogger::On(const HeldBack& event) {
-  if (!rejections_.Allow("held back", now_)) return;
+void NodeLogger::On(const BootstrapBlocked& event) {
+  if (!rejections_.Allow("bootstrap blocked", now_)) return;
   log_.Warn(
-      "a cluster exists already, so this empty node founds none: to join it, add or replace this node as a member "
-      "there; if it is gone for good, restart this node",
-      {{"cluster_on", absl::StrJoin(event.by, ",")}, {"see", "docs/operations/members.md#a-node-that-is-held-back"}});
+      "bootstrap is blocked: this node is empty, and a cluster exists already; to join it, add or replace this node as "
+      "a member there; if it is gone for good, restart this node",
+      {{"cluster_on", absl::StrJoin(event.by, ",")}, {"see", "docs/operations/members.md#bootstrap-is-blocked"}});
 }
 
 void NodeLogger::On(const ApplyStalled& event) {

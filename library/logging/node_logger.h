@@ -10,19 +10,19 @@
 #include "library/logging/flap_damper.h"
 #include "library/logging/log.h"
 #include "library/logging/log_rate_limiter.h"
-#include "raft/membership/cure.h"
+#include "raft/membership/remedy.h"
 #include "raft/state/observer.h"
 
 namespace raftly {
 
 class NodeLogger : public NodeObserver {
  public:
-  // With these settings, the logger tells the user how to cure a problem.
+  // With these settings, the logger tells the user how to remedy a problem.
   struct Advice {
     NodeId self = {};
     std::map<NodeId, Member> given = {};  // the addresses in the user's settings
-    std::function<LogField(const Cure&, const Members&)> describe = [](const Cure& cure, const Members&) {
-      return LogField("call", AsLibraryCall(cure));
+    std::function<LogField(const Remedy&, const Members&)> describe = [](const Remedy& remedy, const Members&) {
+      return LogField("call", AsLibraryCall(remedy));
     };
     bool joins = false;  // whether the settings tell this node to join a cluster
   };
@@ -48,7 +48,7 @@ class NodeLogger : public NodeObserver {
   void On(const IdentityRebuilt& event);
   void On(const OldCopyFound& event);
   void On(const DirectoryLost& event);
-  void On(const HeldBack& event);
+  void On(const BootstrapBlocked& event);
   void On(const ApplyStalled& event);
   void On(const ApplyLags& event);
   void On(const Overloaded& event);

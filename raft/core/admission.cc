@@ -9,7 +9,7 @@ namespace raftly {
 bool RaftCore::Accepts(const Request& request, bool proven_member, Time now) const {
   const NodeId& from = SenderOf(request);
   if (from.empty() || from == config_.self) return false;
-  if (IsVoteOrInquiry(request))
+  if (IsVoteOrIdentify(request))
     return proven_member || configurations_.MayBeMember(from) || !config_.protections.member_check;
   if (const auto* append = std::get_if<AppendRequest>(&request))
     return AcceptsLeader(from, append->term, proven_member, now);

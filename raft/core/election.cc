@@ -12,7 +12,7 @@ namespace raftly {
 // A voter that is being removed may still campaign until its removal is committed (thesis §4.2.2), because it may be
 // the only server whose log is recent enough to win.
 bool RaftCore::MayCampaign() const {
-  if (!may_found_ && !log().last().index) return false;
+  if (!may_bootstrap_ && !log().last().index) return false;
   return may_vote() && !removed_ && term() < kMaxTerm && configurations_.IsVoterInAny(config_.self);
 }
 
@@ -58,9 +58,9 @@ void RaftCore::StartPreVote() {
   if (leader_failure_suspected_) last_leader_contact_.reset();
   SetLeader({});
   candidacy_.pre_votes.clear();
-  // Ignore late replies to earlier pre-votes and inquiries. Keep waiting for replies to real vote requests: a pre-vote
-  // does not change our term, so late votes can still make us leader.
-  std::erase_if(calls_, [](const auto& pending) { return pending.second.is_pre_vote_or_inquiry(); });
+  // Ignore late replies to earlier pre-votes and Identify calls. Keep waiting for replies to real vote requests: a
+  // pre-vote does not change our term, so late votes can still make us leader.
+  std::erase_if(calls_, [](const auto& pending) { return pending.second.is_pre_vote_or_identify(); });
   RestartElectionTimer();
   RequestVotes(/*pre_vote=*/true);
   CountPreVote(config_.self);
@@ -109,7 +109,7 @@ void RaftCore::RequestVotes(bool pre_vote, bool leadership_transfer) {
 // term.
 void RaftCore::HandleVoteReply(const PendingCall& call, const VoteReply& reply) {
   if (reply.excluded_at) OnExcluded(call.peer, reply.excluded_at);
-  if (!reply.granted || call.kind == CallKind::kInquiry) return;
+  if (!reply.granted || call.kind == CallKind::kIdentify) return;
   if (call.kind == CallKind::kPreVote) {
     if (role_ == Role::kPreCandidate && call.term == term() + 1) CountPreVote(call.peer);
   } else if (call.term == term() && (role_ == Role::kCandidate || role_ == Role::kPreCandidate)) {
@@ -189,7 +189,7 @@ bool RaftCore::HasLiveLeader() const {
 }
 
 std::optional<VoteRejection> RaftCore::CheckVote(const VoteRequest& request) const {
-  if (!may_vote() || (!may_found_ && !log().last().index && !request.last_log.index))
+  if (!may_vote() || (!may_bootstrap_ && !log().last().index && !request.last_log.index))
     return VoteRejection::kNoVotingRight;
   if (request.term < term()) return VoteRejection::kOldTerm;
   // §5.4.1: a leader must have every committed entry. So vote only for a candidate whose log is at least as up-to-date
@@ -254,7 +254,7 @@ void RaftCore::YieldToCandidate(const NodeId& candidate) {
     // cancel our pre-vote and try again later.
     candidacy_.on_suspicion = false;
     candidacy_.pre_votes.clear();
-    std::erase_if(calls_, [](const auto& pending) { return pending.second.is_pre_vote_or_inquiry(); });
+    std::erase_if(calls_, [](const auto& pending) { return pending.second.is_pre_vote_or_identify(); });
     election_deadline_ = now_ + jitter + RandomDuration(jitter);
   }
 }

@@ -130,9 +130,9 @@ void RaftCore::On(const VotingRightChanged& input) {
   RestartElectionTimer();
 }
 
-void RaftCore::On(const FoundingRightChanged& input) {
-  may_found_ = input.granted;
-  if (!may_found_ && !log().last().index) BecomeFollower(term(), RoleReason::kClusterFound);
+void RaftCore::On(const BootstrapRightChanged& input) {
+  may_bootstrap_ = input.granted;
+  if (!may_bootstrap_ && !log().last().index) BecomeFollower(term(), RoleReason::kClusterFound);
 }
 
 void RaftCore::On(const IncarnationChanged& input) {
@@ -170,8 +170,8 @@ bool RaftCore::MayHaveBeenRemoved() const {
 // Asks the peers whether this node is still a member, because a leader does not notify a node that it removes.
 void RaftCore::AskWhetherRemoved() {
   for (const NodeId& peer : configuration().OtherMembers(config_.self)) {
-    const CallId id = RegisterCall({.kind = CallKind::kInquiry, .peer = peer}).id;
-    Send(Call{id, peer, Inquiry{.from = config_.self}});
+    const CallId id = RegisterCall({.kind = CallKind::kIdentify, .peer = peer}).id;
+    Send(Call{id, peer, IdentifyRequest{.from = config_.self}});
   }
   RestartElectionTimer();
 }

@@ -31,7 +31,7 @@ bool IsReplyTo(PendingCall::Kind kind, const Reply& reply) {
   switch (kind) {
     case PendingCall::Kind::kPreVote:
     case PendingCall::Kind::kVote:
-    case PendingCall::Kind::kInquiry:
+    case PendingCall::Kind::kIdentify:
       return std::holds_alternative<VoteReply>(reply);
     case PendingCall::Kind::kAppend:
       return std::holds_alternative<AppendReply>(reply);

@@ -126,8 +126,8 @@ void RaftCore::On(const TimePassed&) {
 
 void RaftCore::On(RequestReceived& input) {
   auto* const vote = std::get_if<VoteRequest>(&input.request);
-  if (const auto* inquiry = std::get_if<Inquiry>(&input.request)) {
-    Send(Answer{input.call, VoteReply{.excluded_at = configurations_.ExcludedAt(inquiry->from)}});
+  if (const auto* identify = std::get_if<IdentifyRequest>(&input.request)) {
+    Send(Answer{input.call, VoteReply{.excluded_at = configurations_.ExcludedAt(identify->from)}});
   } else if (!Accepts(input.request, input.proven_member, now_)) {
     RejectNonMember(input.call, input.request);
   } else if (vote != nullptr) {

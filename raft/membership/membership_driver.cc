@@ -130,21 +130,21 @@ bool MembershipDriver::IsSettled(const NodeId& self, Time now) const {
   return std::all_of(members().nodes.begin(), members().nodes.end(), [&](const auto& entry) {
     const auto& [node, member] = entry;
     if (member.promote || member.held.index < member.restarted_at) return false;
-    if (node == self) return member.incarnation == identity_.incarnation() && member.start == identity_.start();
+    if (node == self) return member.incarnation == identity_.incarnation() && member.run_id == identity_.run_id();
     const PeerInfo* info = members_.FindPeerInfo(node);
     if (info == nullptr) return !member.incarnation.empty();
-    return member.incarnation == info->incarnation && member.start == info->start;
+    return member.incarnation == info->incarnation && member.run_id == info->run_id;
   });
 }
 
 MemberReport MembershipDriver::ReportFor(const NodeId& node, const RaftCore& core) const {
   const LogPosition held = members_.HeldBy(node, core);
   if (node == core.self())
-    return {.caught_up = true, .incarnation = identity_.incarnation(), .start = identity_.start(), .held = held};
+    return {.caught_up = true, .incarnation = identity_.incarnation(), .run_id = identity_.run_id(), .held = held};
   MemberReport report{.caught_up = core.CaughtUp(node), .held = held};
   if (const PeerInfo* info = members_.FindPeerInfo(node)) {
     report.incarnation = info->incarnation;
-    report.start = info->start;
+    report.run_id = info->run_id;
   }
   return report;
 }

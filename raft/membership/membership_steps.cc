@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "raft/membership/cure.h"
+#include "raft/membership/remedy.h"
 #include "raft/storage/identity.h"
 #include "raft/storage/member_addresses.h"
 #include "raft/storage/node_id.h"
@@ -22,7 +22,7 @@ absl::Status NoMember(const Members& current, const NodeId& node) {
 }
 
 absl::Status MemberAlreadyError(const Members& current, const NodeId& node, const Member& member) {
-  return WithCure(
+  return WithRemedy(
       absl::AlreadyExistsError(absl::StrCat(node, " is a member already, at ", current.nodes.at(node).peer_address,
                                             "; if its data directory or address has changed, replace it")),
       ReplaceByItself(current, node, member));
@@ -30,8 +30,8 @@ absl::Status MemberAlreadyError(const Members& current, const NodeId& node, cons
 
 absl::Status OnlyVoterError(const NodeId& node) {
   const std::string address = absl::StrCat(kUnknownHost, ":<port>");
-  return WithCure(absl::InvalidArgumentError(node + " is the only voter; add another one first"),
-                  {.kind = Cure::Kind::kAdd, .nodes = {{"<id>", {address, address}}}});
+  return WithRemedy(absl::InvalidArgumentError(node + " is the only voter; add another one first"),
+                    {.kind = Remedy::Kind::kAdd, .nodes = {{"<id>", {address, address}}}});
 }
 
 bool IsChangeInProgress(const Members& current) { return current.configuration.joint() || !current.joining.empty(); }
@@ -51,7 +51,8 @@ absl::Status CheckAddressesUnused(const Members& current, const NodeId& node, co
       const std::string why = absl::StrCat(ours, " is the address of ", other, "; if ", other, " is gone for good, ");
       if (!replaced.empty())
         return absl::InvalidArgumentError(why + "remove it first (docs/operations/members.md#remove-a-node)");
-      return WithCure(absl::InvalidArgumentError(why + "replace it"), {Cure::Kind::kReplace, other, {{node, member}}});
+      return WithRemedy(absl::InvalidArgumentError(why + "replace it"),
+                        {Remedy::Kind::kReplace, other, {{node, member}}});
     }
   }
   return absl::OkStatus();
@@ -93,7 +94,7 @@ std::optional<Members> ReplaceEarlierIncarnation(const Members& current,
                                                  {.peer_address = member.peer_address,
                                                   .client_address = member.client_address,
                                                   .incarnation = report.incarnation,
-                                                  .start = report.start});
+                                                  .run_id = report.run_id});
     if (!next.ok()) continue;
     Members step = BuildMembers(EnterJoint(current.configuration, next->configuration), current.nodes);
     step.joining = std::move(next->joining);
@@ -110,16 +111,16 @@ std::optional<Members> RecordIncarnations(const Members& current,
   for (const auto& [node, member] : current.nodes) {
     if (!member.incarnation.empty()) continue;
     const MemberReport report = report_for(node);
-    if (report.incarnation.empty() && report.start == member.start) continue;
+    if (report.incarnation.empty() && report.run_id == member.run_id) continue;
     if (!next) next = current;
     next->nodes[node].incarnation = report.incarnation;
-    next->nodes[node].start = report.start;
+    next->nodes[node].run_id = report.run_id;
   }
   return next;
 }
 
 bool HasRestarted(const Member& member, const MemberReport& report) {
-  return report.incarnation == member.incarnation && report.start != member.start;
+  return report.incarnation == member.incarnation && report.run_id != member.run_id;
 }
 
 }  // namespace
@@ -156,9 +157,9 @@ absl::StatusOr<Members> ReplaceMember(const Members& current, const NodeId& old,
   const bool is_other_member = node != old && current.nodes.contains(node);
   if (old_member == current.nodes.end()) {
     if (is_other_member) return NoMember(current, old);
-    return WithCure(
+    return WithRemedy(
         absl::NotFoundError(absl::StrCat(NoMember(current, old).message(), "; you can add ", node, " instead")),
-        {.kind = Cure::Kind::kAdd, .nodes = {{node, member}}});
+        {.kind = Remedy::Kind::kAdd, .nodes = {{node, member}}});
   }
   if (is_other_member)
     return absl::AlreadyExistsError(absl::StrCat(node, " is a member already, so it cannot replace ", old));
@@ -275,8 +276,8 @@ std::optional<Members> RecordProgress(const Members& current,
     const MemberReport report = report_for(node);
     member.held = std::max(member.held, report.held);
     if (!HasRestarted(member, report)) continue;
-    if (member.start != 0) member.restarted_at = next_index;
-    member.start = report.start;
+    if (member.run_id != 0) member.restarted_at = next_index;
+    member.run_id = report.run_id;
   }
   return next;
 }

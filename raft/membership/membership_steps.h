@@ -8,7 +8,7 @@
 // (thesis §4.2.1).
 //
 // Errors: InvalidArgument, NotFound, or AlreadyExists if another change is in progress or the node is a member already.
-// An error carries a Cure if one step removes its cause.
+// An error carries a Remedy if one step removes its cause.
 #pragma once
 
 #include <functional>
@@ -39,7 +39,7 @@ absl::StatusOr<Members> PromoteMember(const Members& current, const NodeId& node
 struct MemberReport {
   bool caught_up = false;
   std::string incarnation = {};  // id of the member's data directory; empty if not reported yet
-  uint64_t start = 0;            // random id of the member's process, new after each restart; 0 if not reported yet
+  uint64_t run_id = 0;           // random id of the member's process, new after each restart; 0 if not reported yet
   LogPosition held = {};         // the last committed entry that the member is known to have stored
 };
 

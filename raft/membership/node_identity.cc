@@ -81,7 +81,7 @@ void NodeIdentity::BeginNextIncarnation(HardState& state) const {
   Owner& owner = state.owner;
   if (owner.node.empty()) owner = {self_, incarnation().empty() ? fresh_.incarnation : incarnation()};
   if (IsLaterIncarnation(incarnation(), owner.incarnation)) owner.incarnation = incarnation();
-  owner.incarnation = NextIncarnation(owner.incarnation, start());
+  owner.incarnation = NextIncarnation(owner.incarnation, run_id());
   state.may_vote = false;
 }
 
@@ -141,12 +141,12 @@ std::optional<std::string> NodeIdentity::ClusterIdProposal() const {
 }
 
 MessageHeader NodeIdentity::HeaderFor(const NodeId& to) const {
-  return {.cluster_id = cluster_id(), .to = to, .incarnation = incarnation(), .start = start()};
+  return {.cluster_id = cluster_id(), .to = to, .incarnation = incarnation(), .run_id = run_id()};
 }
 
-bool NodeIdentity::MayComeFromFounder(const Request& request) const {
+bool NodeIdentity::MayComeFromEmptyNode(const Request& request) const {
   const MessageHeader& header = HeaderOf(request);
-  return IsVoteOrInquiry(request) && header.to == self_ && header.cluster_id.empty();
+  return IsVoteOrIdentify(request) && header.to == self_ && header.cluster_id.empty();
 }
 
 bool NodeIdentity::IsKnownDirectory(const NodeId& node, const std::string& incarnation,

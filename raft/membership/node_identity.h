@@ -30,7 +30,7 @@ namespace raftly {
 struct FreshIds {
   std::string incarnation;  // id for a new data directory; if empty, RaftNode generates one
   std::string cluster_id;   // the id that this node proposes if it leads a new cluster; if empty, it proposes none
-  uint64_t start = 0;       // a number that differs each time the node starts; if 0, RaftNode generates one
+  uint64_t run_id = 0;      // a number that differs each time the node starts; if 0, RaftNode generates one
 };
 
 class NodeIdentity {
@@ -59,10 +59,10 @@ class NodeIdentity {
   // comes after `known`. The caller must write the new id to disk.
   void AdvanceIncarnation(const std::string& known) {
     identity_.node_id = self_;
-    identity_.incarnation = NextIncarnation(known, start());
+    identity_.incarnation = NextIncarnation(known, run_id());
   }
 
-  uint64_t start() const { return fresh_.start; }
+  uint64_t run_id() const { return fresh_.run_id; }
   const std::string& cluster_id() const { return identity_.cluster_id; }
   const std::string& incarnation() const { return identity_.incarnation; }
 
@@ -93,9 +93,9 @@ class NodeIdentity {
   // not be known yet. Such a sender then fails this check only if `in_log` records another directory for it.
   absl::Status CheckHeader(const NodeId& from, const MessageHeader& header,
                            const std::map<NodeId, Member>& in_log = {}) const;
-  // Whether the sender of `request` may be about to found a cluster, and has addressed this node. A node with a
+  // Whether the sender of `request` may be about to bootstrap a cluster, and has addressed this node. A node with a
   // cluster must say so in a VoteReply even if the request fails, because an error might come from a wrong address.
-  bool MayComeFromFounder(const Request& request) const;
+  bool MayComeFromEmptyNode(const Request& request) const;
 
  private:
   // Whether `node` is a member and `incarnation` identifies its data directory. Also returns true if we cannot tell:

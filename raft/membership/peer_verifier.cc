@@ -27,8 +27,8 @@ PeerVerifier::Verdict PeerVerifier::Check(const Request& request, const RaftCore
   if (std::string evidence = FindEvidenceOfOldCopy(from, header, core); !evidence.empty())
     return {Kind::kOldCopy, std::move(evidence)};
   // Other requests need no check for clones. A clone gets no heartbeats, so it soon asks for votes.
-  if (IsVoteOrInquiry(request)) {
-    if (header.wants_peer_info) return {Kind::kAsksWhoWeAre};
+  if (IsVoteOrIdentify(request)) {
+    if (header.wants_peer_info) return {Kind::kWantsPeerInfo};
     if (MayBeClone(from, header, now)) return {Kind::kMayBeClone};
   }
   return {.kind = Kind::kMember, .proven_member = proven};
@@ -50,10 +50,10 @@ std::string PeerVerifier::FindEvidenceOfOldCopy(const NodeId& from, const Messag
 bool PeerVerifier::MayBeClone(const NodeId& from, const MessageHeader& header, Time now) const {
   const auto member = members().nodes.find(from);
   if (!config_.protections.clone_detection || member == members().nodes.end()) return false;
-  if (header.start == member->second.start || !IsSameDirectory(header.incarnation, member->second.incarnation))
+  if (header.run_id == member->second.run_id || !IsSameDirectory(header.incarnation, member->second.incarnation))
     return false;
-  const auto checked = checked_starts_.find(from);
-  return checked == checked_starts_.end() || checked->second.start != header.start || checked->second.until <= now;
+  const auto checked = checked_runs_.find(from);
+  return checked == checked_runs_.end() || checked->second.run_id != header.run_id || checked->second.until <= now;
 }
 
 // A member that restarted after sending the request also looks like a clone. That is harmless, because our reply goes
@@ -61,12 +61,12 @@ bool PeerVerifier::MayBeClone(const NodeId& from, const MessageHeader& header, T
 bool PeerVerifier::IsClone(const Request& request, const std::optional<PeerInfo>& at_address, const RaftCore& core,
                            Time now) {
   const MessageHeader& header = HeaderOf(request);
-  if (at_address && at_address->start != header.start && IsSameDirectory(at_address->incarnation, header.incarnation))
+  if (at_address && at_address->run_id != header.run_id && IsSameDirectory(at_address->incarnation, header.incarnation))
     return true;
   // Remember the result. The check can take so long that a vote request times out, and the candidate's next request
   // must not be delayed in the same way.
   const Duration valid_for = std::max(config_.call_timeout, 16 * core.timings().election_timeout);
-  checked_starts_[SenderOf(request)] = {header.start, now + valid_for};
+  checked_runs_[SenderOf(request)] = {header.run_id, now + valid_for};
   return false;
 }
 
@@ -92,14 +92,14 @@ MessageHeader PeerVerifier::HeaderOfCall(const Call& call, const RaftCore& core)
 // The keys are never sent to a non-member.
 bool PeerVerifier::NeedsAdmissionKeys(const Call& call, const RaftCore& core) const {
   if (!config_.protections.admission_keys || !members().nodes.contains(call.to)) return false;
-  if (std::holds_alternative<Inquiry>(call.request)) return false;
+  if (std::holds_alternative<IdentifyRequest>(call.request)) return false;
   if (std::holds_alternative<VoteRequest>(call.request)) return true;
   const auto peer = core.progress().find(call.to);
   return peer != core.progress().end() &&
          (peer->second.match() < members_.index() || members_.FindPeerInfo(call.to) == nullptr);
 }
 
-Inquiry PeerVerifier::WhoAreYou(const NodeId& peer, const RaftCore& core) const {
+IdentifyRequest PeerVerifier::RequestForPeerInfo(const NodeId& peer, const RaftCore& core) const {
   MessageHeader header = HeaderFor(peer, core);
   header.to_incarnation.clear();
   header.wants_peer_info = true;

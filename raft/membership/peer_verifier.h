@@ -34,12 +34,12 @@ class PeerVerifier {
   struct Verdict {
     // In the order of the checks.
     enum class Kind {
-      kMisdirected,   // the request is for another node, directory or cluster; reject it
-      kStillJoining,  // this node knows no members yet, so the sender must try again
-      kNonMember,     // only the core may answer: it rejects the request, or reports that the sender was removed
-      kOldCopy,       // the request proves that this node has lost data; begin a new incarnation, and reject it
-      kAsksWhoWeAre,  // answer with this node's PeerInfo
-      kMayBeClone,    // send WhoAreYou() to the sender's address, and pass the answer to IsClone()
+      kMisdirected,    // the request is for another node, directory or cluster; reject it
+      kStillJoining,   // this node knows no members yet, so the sender must try again
+      kNonMember,      // only the core may answer: it rejects the request, or reports that the sender was removed
+      kOldCopy,        // the request proves that this node has lost data; begin a new incarnation, and reject it
+      kWantsPeerInfo,  // answer with this node's PeerInfo
+      kMayBeClone,     // send RequestForPeerInfo() to the sender's address, and pass the answer to IsClone()
       kMember,
     };
     Kind kind = Kind::kMember;
@@ -61,7 +61,7 @@ class PeerVerifier {
   // Like HeaderFor(), but adds the admission keys if the receiver may not know yet that this node is a member.
   MessageHeader HeaderOfCall(const Call& call, const RaftCore& core) const;
   // Returns the question which process runs at the address of `peer`, on whatever data directory.
-  Inquiry WhoAreYou(const NodeId& peer, const RaftCore& core) const;
+  IdentifyRequest RequestForPeerInfo(const NodeId& peer, const RaftCore& core) const;
 
   // Takes the voters that a reply names as members.
   void OnReply(const Reply& reply);
@@ -76,9 +76,9 @@ class PeerVerifier {
   bool MayBeClone(const NodeId& from, const MessageHeader& header, Time now) const;
   bool NeedsAdmissionKeys(const Call& call, const RaftCore& core) const;
 
-  // A process that IsClone() has cleared. `start` is its random id.
-  struct CheckedStart {
-    uint64_t start = 0;
+  // A process that IsClone() has cleared. `run_id` is its random id.
+  struct CheckedRun {
+    uint64_t run_id = 0;
     Time until;
   };
 
@@ -86,7 +86,7 @@ class PeerVerifier {
   const NodeIdentity& identity_;
   const MemberTable& members_;
   Admission admission_;
-  std::map<NodeId, CheckedStart> checked_starts_;
+  std::map<NodeId, CheckedRun> checked_runs_;
 };
 
 }  // namespace raftly

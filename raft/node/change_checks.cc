@@ -7,7 +7,7 @@
 #include "absl/strings/cord.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "raft/membership/cure.h"
+#include "raft/membership/remedy.h"
 #include "raft/storage/member_addresses.h"
 
 namespace raftly {
@@ -26,20 +26,20 @@ Member InTheNetwork(Member member) {
 
 // Explains how to leave loopback, given that the change brings new addresses for `node`.
 absl::Status LoopbackError(const absl::Status& why, const Members& now, const NodeId& node, const Member& member) {
-  const auto error = [&](const char* advice, const Cure& cure) {
-    return WithCure(absl::InvalidArgumentError(absl::StrCat(why.message(), "; ", advice)), cure);
+  const auto error = [&](const char* advice, const Remedy& remedy) {
+    return WithRemedy(absl::InvalidArgumentError(absl::StrCat(why.message(), "; ", advice)), remedy);
   };
   std::map<NodeId, Member> moved;
   for (const auto& [id, stored] : now.nodes) moved.emplace(id, InTheNetwork(stored));
   // Several members cannot leave loopback one by one, because each step would be refused.
   if (moved != now.nodes && moved.size() > 1) {
     return error("stop all members, and give each directory their addresses in the network",
-                 {.kind = Cure::Kind::kChangeAddresses, .nodes = moved});
+                 {.kind = Remedy::Kind::kChangeAddresses, .nodes = moved});
   }
   const char* const advice = "let the former listen on the network, and give it that address";
   if (moved != now.nodes) return error(advice, ReplaceByItself(now, moved.begin()->first, moved.begin()->second));
   if (now.nodes.contains(node)) return error(advice, ReplaceByItself(now, node, InTheNetwork(member)));
-  const Cure::Kind kind = member.replaces.empty() ? Cure::Kind::kAdd : Cure::Kind::kReplace;
+  const Remedy::Kind kind = member.replaces.empty() ? Remedy::Kind::kAdd : Remedy::Kind::kReplace;
   return error(advice, {kind, member.replaces, {{node, InTheNetwork(member)}}, /*stays_learner=*/!member.promote});
 }
 

@@ -16,7 +16,7 @@ struct ChangeArrival {
 };
 
 // Returns `next` if the leader with the status `leader` may change the members from `now` to it. Otherwise returns:
-// - InvalidArgument, with a Cure, if members could not connect to each other's addresses.
+// - InvalidArgument, with a Remedy, if members could not connect to each other's addresses.
 // - OutOfRange if no majority of the future voters could commit an entry. If the voters change, a voter counts once it
 //   has answered after the arrival, and has stored what was committed then.
 absl::StatusOr<Members> CheckChange(const Members& now, absl::StatusOr<Members> next, const NodeStatus& leader,

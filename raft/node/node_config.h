@@ -43,7 +43,7 @@ struct NodeConfig {
   bool needs_introduction = false;
   // Whether this node, as leader, adds the sender of a JoinRequest to the cluster.
   bool accepts_joins = false;
-  // The operator has stated that this node's cluster exists, so the node cannot have founded a second one.
+  // The operator has stated that this node's cluster exists, so the node cannot have bootstrapped a second one.
   bool cluster_exists = false;
   // Creates the secret keys with which members prove their membership. Only simulations should replace this function.
   std::function<std::string()> new_admission_key = RandomAdmissionKey;

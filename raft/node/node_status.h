@@ -66,12 +66,12 @@ struct NodeStatus {
   // True while the node fetches data from its peers to repair a corrupt log or snapshot. Meanwhile it neither votes nor
   // accepts requests.
   bool repairing = false;
-  // True while this node refuses clients, because it seems to have founded a second cluster (founder_guard.h).
+  // True while this node refuses clients, because it seems to have bootstrapped a second cluster (bootstrap_rule.h).
   bool second_cluster = false;
   // True while this node has no entries, and peers address it as an older data directory.
   bool lost_directory = false;
-  // The nodes whose cluster keeps this empty node from founding one (founding_rule.h).
-  std::vector<NodeId> held_back_by = {};
+  // The nodes whose veto keeps this empty node from bootstrapping a cluster (bootstrap_rule.h).
+  std::vector<NodeId> bootstrap_blocked_by = {};
   // True while this follower's calls to the leader's address are rejected, for example because another node is there.
   bool rejected_by_leader = false;
   // True if the node's state machine is corrupt, or if entries that must be applied are unreadable. Loading a snapshot

@@ -9,13 +9,12 @@
 #include <variant>
 
 #include "absl/strings/str_cat.h"
-#include "raft/membership/cure.h"
-#include "raft/membership/founder_guard.h"
-#include "raft/membership/founding_rule.h"
+#include "raft/membership/bootstrap_rule.h"
 #include "raft/membership/member_table.h"
 #include "raft/membership/membership_driver.h"
 #include "raft/membership/membership_steps.h"
 #include "raft/membership/peer_verifier.h"
+#include "raft/membership/remedy.h"
 #include "raft/node/apply_watchdog.h"
 #include "raft/node/change_checks.h"
 #include "raft/node/forward_queue.h"
@@ -79,7 +78,7 @@ void SetProcessingTime(Reply& reply, Duration time) {
 }
 
 // An error would not tell the caller that this node has a cluster.
-ReplyFn WithRefusalAsObjection(ReplyFn send) {
+ReplyFn WithRefusalAsVeto(ReplyFn send) {
   return [send = std::move(send)](absl::StatusOr<Reply>&& reply) mutable {
     if (!IsPeerRejected(reply.status())) return send(std::move(reply));
     send(Reply(VoteReply{.has_cluster = true, .refusal = std::string(reply.status().message())}));
@@ -99,7 +98,7 @@ NodeConfig WithDefaults(NodeConfig config, uint64_t seed) {
     config.fresh_ids.incarnation = UniqueId(high, random());
   }
   // Draw a random id for this run of the node. Use only 52 bits, because JSON readers may round integers above 2^53.
-  if (config.fresh_ids.start == 0) config.fresh_ids.start = 1 + (random() >> 12);
+  if (config.fresh_ids.run_id == 0) config.fresh_ids.run_id = 1 + (random() >> 12);
   if (config.members_may_change) config.core.parse_configuration = DecodeConfiguration;
   config.core.limits.bytes_per_chunk =
       std::min<uint64_t>(config.core.limits.bytes_per_chunk, config.snapshots.chunk_bytes);
@@ -251,21 +250,21 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   void OnProbeDone(const NodeId& peer, Time asked_at, absl::StatusOr<Reply> reply);
   void ProbeLeader();
   void OnRejectedByPeer(const NodeId& peer, const absl::Status& why);
-  PeerInfo OwnPeerInfo() const { return {identity_.incarnation(), config_.version, identity_.start()}; }
+  PeerInfo OwnPeerInfo() const { return {identity_.incarnation(), config_.version, identity_.run_id()}; }
 
-  // Founding a cluster.
-  void BeginFoundingRule();
+  // Bootstrap.
+  void BeginBootstrapRule();
   void NoteClusterOfPeer(const NodeId& peer, const absl::StatusOr<Reply>& reply, Time asked_at);
-  void ObeyFoundingRule();
-  // A lone founder asks nobody, so its cluster is certain before it has an id.
+  void ObeyBootstrapRule();
+  // A sole initial member asks nobody, so its cluster is certain before it has an id.
   bool HasCluster() const {
     return !identity_.cluster_id().empty() || core_->configuration().voters == std::set{core_->self()};
   }
-  // A node that joins founds nothing anyway. It follows the objections only to report a lost directory.
-  bool IsEmptyFounder() const { return founding_ && !config_.core.joins; }
+  // A node that joins bootstraps nothing anyway. It follows the vetoes only to report a lost directory.
+  bool IsBootstrapping() const { return bootstrap_ && !config_.core.joins; }
   // A node that knows a leader is a member, and only waits for its snapshot.
-  std::vector<NodeId> HeldBackBy() const {
-    return IsEmptyFounder() && core_->leader().empty() ? founding_->HeldBackBy(Now()) : std::vector<NodeId>();
+  std::vector<NodeId> BlockedBy() const {
+    return IsBootstrapping() && core_->leader().empty() ? bootstrap_->BlockedBy(Now()) : std::vector<NodeId>();
   }
 
   // Members.
@@ -316,7 +315,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   PublishedStatus published_;
   RequestLimiter limiter_{config_.limits};
   std::atomic<bool> repairing_{false};
-  std::atomic<bool> second_cluster_{false};  // see FounderGuard
+  std::atomic<bool> second_cluster_{false};  // see ShowsSecondCluster
 
   // After startup, the following fields are used only on the node's event loop.
   std::vector<Item> spare_items_;  // empty; keeps its memory for the inbox
@@ -324,10 +323,9 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   MemberTable member_table_{config_.first_members};
   PeerVerifier verifier_;
   MembershipDriver membership_;
-  const FounderGuard founder_guard_{config_.members_may_change && !config_.cluster_exists};
   std::pair<NodeId, std::string> probed_leader_;  // the leader that was probed last, and its address
   std::map<NodeId, Time> probe_rejected_at_;
-  std::optional<FoundingRule> founding_;  // exists while this node is empty
+  std::optional<BootstrapRule> bootstrap_;  // exists while this node is empty
   Integrity integrity_{config_.repair_timeout};
   RepairServer repair_server_{config_.core.protections, member_table_};
   const std::shared_ptr<Startup> startup_;
@@ -480,7 +478,7 @@ absl::Status RaftNode::Impl::LoadDirectory(DirectoryContents found) {
   StartSnapshotDriver();
   if (found.snapshot) member_table_.Record(found.snapshot->last_included.index, found.snapshot->configuration);
   UpdateMembers();
-  BeginFoundingRule();
+  BeginBootstrapRule();
   observer_.OnInputsHandled(*core_);
   Publish();
   published_.SetLog(disk_);
@@ -530,7 +528,7 @@ void RaftNode::Impl::StartParticipating() {
     scrubber_->Start();
   }
   StartStorageMonitor();
-  if (founding_) founding_->RestartWait(Now());
+  if (bootstrap_) bootstrap_->RestartWait(Now());
   for (const NodeId& peer : core_->configuration().OtherMembers(config_.core.self)) ProbePeerIdentity(peer);
   ProcessOutput();
 }
@@ -651,7 +649,7 @@ void RaftNode::Impl::ProcessOutput() {
   const Time now = Now();
   if (halted_) return;
   if (absl::Status status = integrity_.CheckStateCanBeReplaced(*core_, now); !status.ok()) return Fail(status);
-  ObeyFoundingRule();
+  ObeyBootstrapRule();
   if (!core_->may_vote()) UpdateVotingRight();
   if (!forward_queue_.empty()) ForwardCommands(now);
   for (MembershipChangeRequest& change : membership_.TakeWaiting()) Handle(change);
@@ -802,7 +800,7 @@ void RaftNode::Impl::WatchStateMachine(Time now) {
 // Sets a timer for the next deadline, unless a timer for an earlier time is already set.
 void RaftNode::Impl::ArmTimer(Time now) {
   const Time next = std::min({core_->next_deadline(), pending_.next_deadline(), membership_.next_deadline(),
-                              founding_ && !core_->may_found() ? founding_->NextDeadline(now) : kNever});
+                              bootstrap_ && !core_->may_bootstrap() ? bootstrap_->NextDeadline(now) : kNever});
   if (next >= armed_for_) return;
   armed_for_ = next;
   environment_.loop.PostAt(next, [self = shared_from_this(), next] { self->OnTimer(next); });
@@ -1042,16 +1040,16 @@ void RaftNode::Impl::Handle(PeerRequest& item) {
   const NodeId& from = SenderOf(item.request);
   const MessageHeader& header = HeaderOf(item.request);
   const PeerVerifier::Verdict verdict = verifier_.Check(item.request, *core_, now);
-  if (founding_) founding_->OnRequest(item.request, IsNewDirectory(verdict.error), now);
-  ObeyFoundingRule();
-  if (identity_.MayComeFromFounder(item.request) && HasCluster())
-    item.reply = WithRefusalAsObjection(std::move(item.reply));
+  if (bootstrap_) bootstrap_->OnRequest(item.request, IsNewDirectory(verdict.error), now);
+  ObeyBootstrapRule();
+  if (identity_.MayComeFromEmptyNode(item.request) && HasCluster())
+    item.reply = WithRefusalAsVeto(std::move(item.reply));
   switch (verdict.kind) {
     case Kind::kMisdirected:
       OnMisdirected(from, header, verdict.error);
       return item.reply(verdict.error);
     case Kind::kStillJoining:
-      if (std::holds_alternative<Inquiry>(item.request) && header.cluster_id.empty() && founding_)
+      if (std::holds_alternative<IdentifyRequest>(item.request) && header.cluster_id.empty() && bootstrap_)
         return item.reply(Reply(VoteReply{.is_empty = true}));
       return item.reply(absl::UnavailableError(verdict.why));
     case Kind::kNonMember:
@@ -1059,15 +1057,16 @@ void RaftNode::Impl::Handle(PeerRequest& item) {
     case Kind::kOldCopy:
       BeginIncarnationAfter(header.to_incarnation, verdict.why);
       return item.reply(PeerRejectedError(verdict.why));
-    case Kind::kAsksWhoWeAre:
+    case Kind::kWantsPeerInfo:
       return item.reply(Reply(VoteReply{.peer_info = OwnPeerInfo()}));
     case Kind::kMayBeClone:
       return CheckForClone(std::move(item));
     case Kind::kMember:
-      // This leader's cluster is just being founded, so it is not the one that has barred this node.
-      if (IsEmptyFounder() && founding_->barred() && header.cluster_id.empty() && !IsVoteOrInquiry(item.request))
+      // This leader's cluster is just bootstrapping, so it is not the one that has suspended this node's vote.
+      if (IsBootstrapping() && bootstrap_->vote_suspended() && header.cluster_id.empty() &&
+          !IsVoteOrIdentify(item.request))
         return item.reply(
-            PeerRejectedError(config_.core.self + " knows of an older cluster, and helps to found no other"));
+            PeerRejectedError(config_.core.self + " knows of an older cluster, so it refuses to bootstrap a new one"));
       if (auto* forward = std::get_if<ForwardRequest>(&item.request))
         return ProposeForwarded(std::move(*forward), std::move(item.reply));
       if (const auto* entries = std::get_if<FetchEntriesRequest>(&item.request))
@@ -1085,11 +1084,12 @@ void RaftNode::Impl::Handle(PeerRequest& item) {
 void RaftNode::Impl::OnMisdirected(const NodeId& from, const MessageHeader& header, const absl::Status& error) {
   const Time now = Now();
   const Index last = core_->log().last().index;
-  if (founder_guard_.ShowsSecondCluster(header, identity_.identity(), members(), last)) second_cluster_ = true;
+  const bool may_bootstrap = config_.members_may_change && !config_.cluster_exists;
+  if (may_bootstrap && ShowsSecondCluster(header, identity_.identity(), members(), last)) second_cluster_ = true;
   const std::string why((second_cluster_ ? SecondClusterError() : error).message());
   observer_.OnEvent(RequestMisdirected{from, why});
   published_.ShowError(now, why);
-  if (IsEmptyFounder() && IsNewDirectory(error)) observer_.OnEvent(DirectoryLost{config_.core.self});
+  if (IsBootstrapping() && IsNewDirectory(error)) observer_.OnEvent(DirectoryLost{config_.core.self});
 }
 
 void RaftNode::Impl::Handle(PeerReply& item) {
@@ -1174,7 +1174,8 @@ void RaftNode::Impl::AskForPeerInfo(const NodeId& peer, absl::AnyInvocable<void(
           if (!self->halted_) done(std::move(info));
         });
   };
-  environment_.transport.Call(peer, verifier_.WhoAreYou(peer, *core_), config_.call_timeout, std::move(on_reply));
+  environment_.transport.Call(peer, verifier_.RequestForPeerInfo(peer, *core_), config_.call_timeout,
+                              std::move(on_reply));
 }
 
 // Checks that the address of `peer` really leads to that node, and retries after any failure. Followers do not
@@ -1183,15 +1184,15 @@ void RaftNode::Impl::AskForPeerInfo(const NodeId& peer, absl::AnyInvocable<void(
 void RaftNode::Impl::ProbePeerIdentity(const NodeId& peer) {
   if (halted_) return;
   const auto on_reply = [weak = weak_from_this(), peer, asked_at = Now(),
-                         is_empty = IsEmptyFounder()](const absl::StatusOr<Reply>& reply) {
+                         is_empty = IsBootstrapping()](const absl::StatusOr<Reply>& reply) {
     const auto self = weak.lock();
     if (self == nullptr) return;
     if (reply.ok()) self->StopIfClone(peer, *reply);
     if (is_empty || !WithRefusalAsError(reply).ok())
       self->environment_.loop.Post([self, peer, asked_at, reply] { self->OnProbeDone(peer, asked_at, reply); });
   };
-  const Inquiry inquiry{.from = config_.core.self, .header = verifier_.HeaderFor(peer, *core_)};
-  environment_.transport.Call(peer, inquiry, config_.call_timeout, on_reply);
+  const IdentifyRequest identify{.from = config_.core.self, .header = verifier_.HeaderFor(peer, *core_)};
+  environment_.transport.Call(peer, identify, config_.call_timeout, on_reply);
 }
 
 void RaftNode::Impl::OnProbeDone(const NodeId& peer, Time asked_at, absl::StatusOr<Reply> reply) {
@@ -1199,13 +1200,13 @@ void RaftNode::Impl::OnProbeDone(const NodeId& peer, Time asked_at, absl::Status
   NoteClusterOfPeer(peer, reply, asked_at);
   reply = WithRefusalAsError(std::move(reply));
   if (IsPeerRejected(reply.status())) OnRejectedByPeer(peer, reply.status());
-  if (reply.ok() && !IsEmptyFounder()) return;
-  const Duration pause = IsEmptyFounder() ? founding_->PauseBetweenInquiries(Now()) : config_.call_timeout;
+  if (reply.ok() && !IsBootstrapping()) return;
+  const Duration pause = IsBootstrapping() ? bootstrap_->IdentifyInterval(Now()) : config_.call_timeout;
   environment_.loop.PostAt(Now() + pause, [weak = weak_from_this(), peer] {
     if (const auto node = weak.lock()) node->ProbePeerIdentity(peer);
   });
-  if (!IsEmptyFounder()) return;
-  if (std::vector<NodeId> by = HeldBackBy(); !by.empty()) observer_.OnEvent(HeldBack{std::move(by)});
+  if (!IsBootstrapping()) return;
+  if (std::vector<NodeId> by = BlockedBy(); !by.empty()) observer_.OnEvent(BootstrapBlocked{std::move(by)});
   Drain();
 }
 
@@ -1234,31 +1235,32 @@ void RaftNode::Impl::IntroduceMembers(std::set<NodeId> members) {
   });
 }
 
-// ---- Founding a cluster ---------------------------------------------------------------------------------------------
+// ---- Bootstrap ------------------------------------------------------------------------------------------------------
 
-void RaftNode::Impl::BeginFoundingRule() {
-  // A lone founder has nobody to ask, and FounderGuard protects it. Without cluster ids, nobody could object.
+void RaftNode::Impl::BeginBootstrapRule() {
+  // A sole initial member has nobody to ask. Without cluster ids, nobody could veto.
   if ((config_.core.peers.empty() && !config_.core.joins) || config_.fresh_ids.cluster_id.empty()) return;
-  founding_.emplace(config_.core.self, config_.core.peers, Now());
-  ObeyFoundingRule();
+  bootstrap_.emplace(config_.core.self, config_.core.peers, Now());
+  ObeyBootstrapRule();
 }
 
 void RaftNode::Impl::NoteClusterOfPeer(const NodeId& peer, const absl::StatusOr<Reply>& reply, Time asked_at) {
   const auto* vote = reply.ok() ? std::get_if<VoteReply>(&*reply) : nullptr;
-  if (!founding_ || vote == nullptr) return;
-  // A node that is held back asks for no votes. So only its inquiries tell it of voters that its settings lack.
+  if (!bootstrap_ || vote == nullptr) return;
+  // A blocked node asks for no votes. So only Identify tells it of voters that its settings lack.
   if (vote->has_cluster) verifier_.OnReply(*reply);
-  founding_->OnReply(peer, *vote, asked_at, Now());
-  ObeyFoundingRule();
+  bootstrap_->OnReply(peer, *vote, asked_at, Now());
+  ObeyBootstrapRule();
 }
 
-void RaftNode::Impl::ObeyFoundingRule() {
+void RaftNode::Impl::ObeyBootstrapRule() {
   // A vote that is suspended by now stays so until the cluster admits this node (UpdateVotingRight).
-  if (founding_ && core_->log().last().index) founding_.reset();
-  if (!IsEmptyFounder()) return;
-  if (founding_->MayFound(Now()) != core_->may_found()) StepCore(FoundingRightChanged{!core_->may_found()});
-  if (founding_->barred() != core_->vote_suspended())
-    StepCore(VotingRightChanged{.granted = !founding_->barred(), .in_memory_only = true});
+  if (bootstrap_ && core_->log().last().index) bootstrap_.reset();
+  if (!IsBootstrapping()) return;
+  if (bootstrap_->MayBootstrap(Now()) != core_->may_bootstrap())
+    StepCore(BootstrapRightChanged{!core_->may_bootstrap()});
+  if (bootstrap_->vote_suspended() != core_->vote_suspended())
+    StepCore(VotingRightChanged{.granted = !bootstrap_->vote_suspended(), .in_memory_only = true});
 }
 
 // ---- Members --------------------------------------------------------------------------------------------------------
@@ -1438,20 +1440,20 @@ CorruptionHandler RaftNode::Impl::NewCorruptionHandler() {
 }
 
 void RaftNode::Impl::OnCorruption(const Corruption& corruption) {
-  using Kind = Integrity::Remedy::Kind;
+  using Kind = Integrity::Action::Kind;
   if (halted_ || !core_) return;
-  const Integrity::Remedy remedy = integrity_.OnCorruption(corruption, *core_, Now());
-  switch (remedy.kind) {
+  const Integrity::Action action = integrity_.OnCorruption(corruption, *core_, Now());
+  switch (action.kind) {
     case Kind::kAlreadyKnown:
       return;
     case Kind::kStop:
-      return Fail(remedy.why);
+      return Fail(action.why);
     case Kind::kAskLeaderForSnapshot:
       StepCore(StateCorrupted{});
       break;
     case Kind::kTakeSnapshot:
-      snapshot_driver_->Require(remedy.snapshot);
-      if (remedy.transfer_leadership) GiveUpLeadership();
+      snapshot_driver_->Require(action.snapshot);
+      if (action.transfer_leadership) GiveUpLeadership();
       break;
     case Kind::kOnlyReport:
       break;
@@ -1526,8 +1528,8 @@ void RaftNode::Impl::FillStatus(NodeStatus& status) const {
   status.removed = core_->removed();
   status.apply_lags = apply_watchdog_.lags();
   status.second_cluster = second_cluster_;
-  status.lost_directory = founding_ && founding_->lost_directory();
-  status.held_back_by = HeldBackBy();
+  status.lost_directory = bootstrap_ && bootstrap_->lost_directory();
+  status.bootstrap_blocked_by = BlockedBy();
   // A rejected probe is repeated after call_timeout.
   const auto rejected = probe_rejected_at_.find(core_->leader());
   status.rejected_by_leader =

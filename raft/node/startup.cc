@@ -27,18 +27,19 @@ std::optional<Members> MembersIfAlwaysAlone(const Wal::OpenResult& log) {
 // The members in the log take precedence over the configured ones. So a node that began a cluster alone would go on
 // serving it beside that of its peers. A cluster that has shrunk may keep its old peers, and a compacted log may hide
 // that it has.
-absl::Status CheckNotFoundedAlone(const NodeConfig& config, FileSystem& files, const Wal::OpenResult& log) {
+absl::Status CheckNotBootstrappedAlone(const NodeConfig& config, FileSystem& files, const Wal::OpenResult& log) {
   const bool names_others = config.first_members.size() > 1 || config.core.joins;
   const std::optional<Members> alone = names_others ? MembersIfAlwaysAlone(log) : std::nullopt;
   if (!alone) return absl::OkStatus();
 
-  const bool is_founder = log.base.index ? log.base.index == offline::IndexOfAdoption(files, config.data_dir)
-                                         : !alone->nodes.empty() && alone->nodes.begin()->second.incarnation ==
-                                                                        log.hard_state.owner.incarnation;
-  if (is_founder) {
+  const bool is_initial_member = log.base.index ? log.base.index == offline::IndexOfAdoption(files, config.data_dir)
+                                                : !alone->nodes.empty() && alone->nodes.begin()->second.incarnation ==
+                                                                               log.hard_state.owner.incarnation;
+  if (is_initial_member) {
     return absl::FailedPreconditionError(
         config.data_dir +
-        ": holds a cluster that this node has founded alone, but now the node is given peers or told to join; to be in "
+        ": holds a cluster that this node has bootstrapped alone, but now the node is given peers or told to join; to "
+        "be in "
         "one cluster with the others, move the directory away; to keep its data instead, stop and empty all other "
         "nodes, start this node without peers and without joining, and let the others join it "
         "(docs/operations/recovery.md#several-clusters)");
@@ -80,7 +81,8 @@ absl::StatusOr<DirectoryContents> Startup::ReadDirectory() {
   if (absl::IsDataLoss(opened.status())) return AssessDamage(opened.status(), wal);
   if (!opened.ok()) return opened.status();
   if (absl::Status status = identity_.CheckAgainstLog(*opened, snapshots_->application()); !status.ok()) return status;
-  if (absl::Status status = CheckNotFoundedAlone(config_, environment_.files, *opened); !status.ok()) return status;
+  if (absl::Status status = CheckNotBootstrappedAlone(config_, environment_.files, *opened); !status.ok())
+    return status;
   absl::StatusOr<std::optional<Snapshots::Info>> snapshot = snapshots_->Open(opened->base);
   if (absl::IsDataLoss(snapshot.status())) {
     opened->log.reset();  // unlocks the directory

@@ -9,8 +9,8 @@
 
 namespace raftly {
 
-Integrity::Remedy Integrity::OnCorruption(const Corruption& found, const RaftCore& core, Time now) {
-  using Kind = Remedy::Kind;
+Integrity::Action Integrity::OnCorruption(const Corruption& found, const RaftCore& core, Time now) {
+  using Kind = Action::Kind;
   switch (found.place) {
     case Corruption::Place::kState:
       return {std::exchange(state_corrupt_, true) ? Kind::kAlreadyKnown : Kind::kAskLeaderForSnapshot};
@@ -35,13 +35,13 @@ Integrity::Remedy Integrity::OnCorruption(const Corruption& found, const RaftCor
 
 // ---- Corrupt files -------------------------------------------------------------------------------------------------
 
-Integrity::Remedy Integrity::OnFileDamaged(const Corruption& found, const RaftCore& core) {
+Integrity::Action Integrity::OnFileDamaged(const Corruption& found, const RaftCore& core) {
   const Index snapshot = core.snapshot().index;
   file_damage_.why = std::string(found.why.message());
   const bool needed_for_restart = found.lost && found.through >= snapshot;
   if (needed_for_restart)
     file_damage_.lost_through = std::max(file_damage_.lost_through.value_or(Index{}), found.through);
-  return {.kind = Remedy::Kind::kTakeSnapshot,
+  return {.kind = Action::Kind::kTakeSnapshot,
           .snapshot = std::max(found.through, snapshot),
           .transfer_leadership = needed_for_restart && core.role() == Role::kLeader};
 }

@@ -24,7 +24,7 @@ class Integrity {
   // See NodeConfig::repair_timeout.
   explicit Integrity(Duration repair_timeout) : repair_timeout_(repair_timeout) {}
 
-  struct Remedy {
+  struct Action {
     enum class Kind {
       kAlreadyKnown,
       kOnlyReport,  // the code that found the damage repairs it
@@ -37,7 +37,7 @@ class Integrity {
     bool transfer_leadership = false;  // with kTakeSnapshot: clients should not have to wait for it
     absl::Status why = {};             // with kStop
   };
-  Remedy OnCorruption(const Corruption& found, const RaftCore& core, Time now);
+  Action OnCorruption(const Corruption& found, const RaftCore& core, Time now);
 
   // ---- Corrupt files
 
@@ -70,7 +70,7 @@ class Integrity {
 
  private:
   bool StallsCluster(const Corruption& found, Index commit, Time now);
-  Remedy OnFileDamaged(const Corruption& found, const RaftCore& core);
+  Action OnFileDamaged(const Corruption& found, const RaftCore& core);
 
   struct FileDamage {
     std::string why;

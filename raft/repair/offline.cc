@@ -240,10 +240,10 @@ absl::StatusOr<LogPosition> ReplayDirectory(const DirectoryReport& report, const
 
 // ---- The new cluster -----------------------------------------------------------------------------------------------
 
-// One call of Restore() or ContinueAlone(). Both bring the machine to its final state, and then found the new cluster.
-class Founder {
+// One call of Restore() or ContinueAlone(). Both bring the machine to its final state, and then bootstrap the cluster.
+class Bootstrapper {
  public:
-  Founder(const StoppedNode& node, const State& state, const NewCluster& cluster)
+  Bootstrapper(const StoppedNode& node, const State& state, const NewCluster& cluster)
       : node_(node),
         files_(node.files),
         directory_(node.directory),
@@ -490,16 +490,16 @@ class Founder {
 
 absl::StatusOr<Restored> Restore(const StoppedNode& node, const State& state, const std::string& backup,
                                  const NewCluster& cluster, const Confirm& confirm) {
-  return Founder(node, state, cluster).Restore(backup, confirm);
+  return Bootstrapper(node, state, cluster).Restore(backup, confirm);
 }
 
 absl::Status ContinueAlone(const StoppedNode& node, const State& state, const NewCluster& cluster,
                            const Confirm& confirm) {
-  return Founder(node, state, cluster).ContinueAlone(confirm);
+  return Bootstrapper(node, state, cluster).ContinueAlone(confirm);
 }
 
 absl::Status Adopt(const StoppedNode& node, const State& state, const NewCluster& cluster) {
-  return Founder(node, state, cluster).Adopt();
+  return Bootstrapper(node, state, cluster).Adopt();
 }
 
 absl::Status ChangeAddresses(const StoppedNode& node, const Confirm& confirm) {

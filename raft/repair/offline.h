@@ -95,7 +95,7 @@ absl::StatusOr<Restored> Restore(const StoppedNode& node, const State& state, co
 // client. `confirm` does not run if an interrupted run cannot be undone any more.
 absl::Status ContinueAlone(const StoppedNode& node, const State& state, const NewCluster& cluster,
                            const Confirm& confirm = nullptr);
-// Founds the cluster on a state on disk that has no log. Fails with AlreadyExists if a node has run in the directory.
+// Bootstraps a cluster from a state on disk without a log. Fails with AlreadyExists if a node has run in the directory.
 absl::Status Adopt(const StoppedNode& node, const State& state, const NewCluster& cluster);
 // Writes the file of raft/storage/address_changes.h. The plan has no members if the log contains no addresses yet.
 absl::Status ChangeAddresses(const StoppedNode& node, const Confirm& confirm = nullptr);
@@ -116,7 +116,7 @@ absl::Status CheckUnusedSinceRestore(const StoppedNode& node);
 absl::StatusOr<std::vector<std::string>> NodeFiles(FileSystem& files, const std::string& directory);
 // Returns the index at which the cluster began if the directory was restored from a backup, and otherwise 0.
 Index IndexOfRestoredBackup(FileSystem& files, const std::string& directory);
-// Likewise, if Adopt() has founded the cluster in the directory.
+// Likewise, if Adopt() has bootstrapped the cluster in the directory.
 Index IndexOfAdoption(FileSystem& files, const std::string& directory);
 
 std::string RestoredPath(const std::string& directory);

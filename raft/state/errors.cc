@@ -101,10 +101,10 @@ absl::Status RepairingError() {
 
 absl::Status SecondClusterError() {
   absl::Status status = absl::FailedPreconditionError(
-      "this node has founded a cluster, but another cluster knows it with an older data directory, so it refuses "
-      "clients; stop it first; if it has lost its directory, see docs/operations/recovery.md#a-lost-data-directory; "
-      "after a false alarm, remove it from the other cluster and start it again, or start raftly-server with "
-      "-initial-cluster-state=existing");
+      "possible split brain: this node has bootstrapped a cluster, but another cluster knows it with an older data "
+      "directory, so it refuses clients; stop it first; if it has lost its directory, see "
+      "docs/operations/recovery.md#a-lost-data-directory; after a false alarm, remove it from the other cluster and "
+      "start it again, or start raftly-server with -initial-cluster-state=existing");
   status.SetPayload(kSecondClusterPayload, absl::Cord("1"));
   return status;
 }

@@ -2,7 +2,7 @@
 // on the codes, but not on the texts.
 //
 //   FailedPrecondition   not proposed: this node is not the leader (see LeaderHint), is repairing its log, or has
-//                        founded a second cluster (IsSecondCluster)
+//                        bootstrapped a second cluster (IsSecondCluster)
 //   PermissionDenied     not proposed: the leader rejects the certificate of this node, which forwarded the command
 //   InvalidArgument      not proposed: the command is too large, or the membership change is not allowed
 //   ResourceExhausted    not proposed: too many requests are open, or IsDiskFull or IsMemoryFull is true

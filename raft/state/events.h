@@ -54,8 +54,8 @@ struct DirectoryLost {
   NodeId node;
 };
 
-// This empty node founds no cluster, because the nodes `by` have one (founding_rule.h). On the event loop, repeatedly.
-struct HeldBack {
+// This empty node may not bootstrap: the nodes `by` have a cluster (bootstrap_rule.h). On the event loop, repeatedly.
+struct BootstrapBlocked {
   std::vector<NodeId> by;
 };
 
@@ -189,7 +189,7 @@ struct FatalError {
 
 using NodeEvent =
     std::variant<RaftEvent, CallFailed, RequestMisdirected, ClusterIdLearned, IdentityRebuilt, OldCopyFound,
-                 DirectoryLost, HeldBack, LogSynced, BatchApplied, ProposalCompleted, ApplyStalled, ApplyLags,
+                 DirectoryLost, BootstrapBlocked, LogSynced, BatchApplied, ProposalCompleted, ApplyStalled, ApplyLags,
                  Overloaded, ApplyResumed, SnapshotAttempted, StreamFailed, ApplyPaused, StateLoaded, SnapshotRejected,
                  SnapshotDamaged, StateOutdated, RepairEvent, Corruption, StatesDiffer, ScrubCompleted, FatalError>;
 

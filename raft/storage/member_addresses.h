@@ -32,7 +32,7 @@ absl::Status CheckMemberAddresses(const std::map<NodeId, Member>& members,
 // share its address with the node that is replacing it.
 absl::Status CheckAddressesDiffer(const std::map<NodeId, Member>& members, const std::map<NodeId, Member>& before = {});
 
-// Applies all these checks to the members with which a user wants to found a cluster, and limits their number.
+// Applies all these checks to the initial members of a cluster, and limits their number.
 absl::Status CheckFirstMembers(const std::map<NodeId, Member>& members, AddressForm form);
 
 }  // namespace raftly

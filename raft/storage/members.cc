@@ -33,7 +33,7 @@ std::map<NodeId, Member> ReadMembers(const JsonObject& object) {
                              .incarnation = member.Get<std::string>("incarnation", ""),
                              .promote = member.Get<bool>("promote", false),
                              .replaces = member.Get<std::string>("replaces", ""),
-                             .start = member.Get<uint64_t>("start", 0),
+                             .run_id = member.Get<uint64_t>("start", 0),
                              .restarted_at = {member.Get<uint64_t>("restarted_at", 0)},
                              .held = {{member.Get<uint64_t>("held_term", 0)}, {member.Get<uint64_t>("held_index", 0)}}};
   }
@@ -47,7 +47,7 @@ Json ToJson(const std::map<NodeId, Member>& members) {
     if (!member.incarnation.empty()) json["incarnation"] = member.incarnation;
     if (member.promote) json["promote"] = true;
     if (!member.replaces.empty()) json["replaces"] = member.replaces;
-    if (member.start != 0) json["start"] = member.start;
+    if (member.run_id != 0) json["start"] = member.run_id;
     if (member.restarted_at.value != 0) json["restarted_at"] = member.restarted_at.value;
     if (member.held.index) {
       json["held_term"] = member.held.term.value;

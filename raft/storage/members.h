@@ -31,7 +31,7 @@ struct Member {
   NodeId replaces = {};             // if not empty, this member is a learner that will replace the named voter
   // The remaining fields help to detect a node that runs on a copy of this member's data directory, such as an old
   // disk backup (docs/identity.md).
-  uint64_t start = 0;  // a random id that the member's process chose when it last started
+  uint64_t run_id = 0;  // a random id that the member's process chose when it last started
   // The log index at which the leader recorded this member's latest restart, or 0 if none was recorded.
   Index restarted_at = {};
   // A committed entry that the member is known to have stored durably. If the member's log ends before this entry, its

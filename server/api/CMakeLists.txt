@@ -19,6 +19,6 @@ add_library(raftly_api STATIC
   events/cluster_watcher.cc events/event_log.cc kv/kv_api.cc kv/kv_request.cc leader_api.cc log_api.cc members_api.cc
   kv/lease_request.cc node_operations.cc kv/preconditions.cc snapshot_api.cc status_api.cc kv/watch_api.cc health_api.cc chaos/injected_faults.cc
   health/assessment.cc health/cluster_problems.cc health/health.cc health/health_monitor.cc health/local_problems.cc health/node_report.cc health/recent_history.cc
-  cluster/advisor.cc health/member_problems.cc)
+  cluster/remedy_formatter.cc health/member_problems.cc)
 target_link_libraries(raftly_api PUBLIC nlohmann_json::nlohmann_json raftly_web raftly_http_client raftly_kv raftly_transport
                                  PRIVATE raftly_json absl::str_format absl::strings Threads::Threads)

@@ -56,7 +56,7 @@ Api::Api(ApiConfig config, KvReplica& replica, const Environment& environment, N
                           Topic::kHealth,
                           {.type = "health", .timestamp_ms = health.timestamp_ms, .data = ToJson(health)});
                     },
-                .advisor = config.advisor}),
+                .remedy_formatter = config.remedy_formatter}),
       kv_api_(replica.service(),
               [this](const HttpRequest& request, HttpResponse rejection) {
                 return request_filter_.LimitRejections(request, std::move(rejection));
@@ -79,7 +79,7 @@ Api::Api(ApiConfig config, KvReplica& replica, const Environment& environment, N
                     .version = config.version,
                     .status = [this] { return node_.status(); },
                     .change = [this](RaftNode::MembersChange change) { return node_.ChangeMembers(std::move(change)); },
-                    .advisor = config.advisor}),
+                    .remedy_formatter = config.remedy_formatter}),
       config_api_(
           config.self, config.timings, [this](Timings timings) { replica_.node().SetTimings(timings); }, fan_out_),
       access_(

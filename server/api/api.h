@@ -58,7 +58,7 @@ struct ApiConfig {
   std::function<std::string()> peer_port_error = {};
   // Returns this node's report for the health assessment. Must be thread-safe.
   std::function<NodeReport()> own_report = {};
-  Advisor advisor = {};
+  RemedyFormatter remedy_formatter = {};
 };
 
 class Api {

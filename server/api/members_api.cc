@@ -245,8 +245,9 @@ HttpResponse MembersApi::Change(const HttpRequest& request,
       return std::nullopt;
     const NodeStatus status = dependencies_.status();
     if (done.ok()) return Describe(status, dependencies_.version);
-    const std::optional<Cure> cure = CureOf(done.status());
-    return MembershipError(done.status(), cure ? dependencies_.advisor.CommandFor(*cure, status.members->nodes) : "");
+    const std::optional<Remedy> remedy = RemedyOf(done.status());
+    return MembershipError(done.status(),
+                           remedy ? dependencies_.remedy_formatter.CommandFor(*remedy, status.members->nodes) : "");
   };
   HttpResponse response = dependencies_.leader_proxy.Run(request, change_locally, move);
   return response.status == 503 && AwaitsVoters(last_error) ? MembershipError(last_error) : std::move(response);

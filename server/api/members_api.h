@@ -9,8 +9,8 @@
 #include "raft/node/node_status.h"
 #include "raft/node/raft_node.h"
 #include "raftly/types.h"
-#include "server/api/cluster/advisor.h"
 #include "server/api/cluster/leader_proxy.h"
+#include "server/api/cluster/remedy_formatter.h"
 #include "server/http/router.h"
 
 namespace raftly {
@@ -26,7 +26,7 @@ class MembersApi {
     std::function<NodeStatus()> status;
     // Changes the members of the cluster. Blocking; see NodeOperations::ChangeMembers.
     std::function<absl::StatusOr<Applied>(RaftNode::MembersChange)> change;
-    Advisor advisor = {};
+    RemedyFormatter remedy_formatter = {};
   };
 
   // Objects that `dependencies` refers to must outlive this object.

@@ -2287,7 +2287,7 @@ components:
         title: { type: string }
         evidence: { type: string }
         action: { type: string, description: 'what to do' }
-        command: { type: string, description: 'a shell command that cures the problem; absent if there is none' }
+        command: { type: string, description: 'a shell command that solves the problem; absent if there is none' }
         docs: { type: string, description: 'path of a page in the repository' }
     MemberHealth:
       type: object
@@ -2384,11 +2384,11 @@ components:
         resident_memory_bytes: { $ref: '#/components/schemas/Count' }
         usable_memory_bytes: { type: integer, minimum: 0, description: 'of the machine, or of the control group' }
         lost_directory: { type: boolean, description: 'the node is empty, and peers address it as an older data directory' }
-        held_back_by:
+        bootstrap_blocked_by:
           type: array
           items: { type: string }
-          description: 'the node is empty, and founds no cluster because these nodes have one'
-        second_cluster: { type: boolean, description: 'the node refuses clients, because it seems to have founded a second cluster' }
+          description: 'the node is empty, and may not bootstrap a cluster because these nodes have one'
+        second_cluster: { type: boolean, description: 'the node refuses clients, because it seems to have bootstrapped a second cluster (split brain)' }
         grpc: { type: string, description: 'where a peer has last reached this process, or else the address from its flags' }
         peers:
           type: array

@@ -50,9 +50,10 @@ void RegisterStatusApi(Router& router, const std::function<NodeStatus()>& status
     if (!now.storage_error.empty()) return ErrorResponse(503, "this node has lost its storage: " + now.storage_error);
     if (now.repairing) return ErrorResponse(503, "this node is repairing its log with entries from its peers");
     if (now.second_cluster) return ErrorResponse(503, std::string(SecondClusterError().message()));
-    if (now.lost_directory) return ErrorResponse(503, "this node has lost its data directory; its log names the cure");
-    if (!now.held_back_by.empty())
-      return ErrorResponse(503, "this node is empty, and a cluster exists on " + now.held_back_by.front() +
+    if (now.lost_directory)
+      return ErrorResponse(503, "this node has lost its data directory; its log names the remedy");
+    if (!now.bootstrap_blocked_by.empty())
+      return ErrorResponse(503, "this node is empty, and a cluster exists on " + now.bootstrap_blocked_by.front() +
                                     "; its log says how to join");
     if (now.removed) return ErrorResponse(503, "this node was removed from the cluster");
     if (now.state_corrupt) return ErrorResponse(503, "this node has found corrupt data and waits for a snapshot");

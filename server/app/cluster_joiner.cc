@@ -35,7 +35,7 @@ std::string BodyOf(const Options& options, const std::string& incarnation) {
 ClusterJoiner::ClusterJoiner(const Options& options, const std::string& incarnation, std::string token,
                              Dependencies dependencies, const Logger& log)
     : self_(options.id),
-      advisor_(AdvisorOf(options)),
+      remedy_formatter_(RemedyFormatterOf(options)),
       url_(*options.join),
       body_(BodyOf(options, incarnation)),
       token_(std::move(token)),
@@ -86,9 +86,9 @@ std::string ClusterJoiner::CommandIfStoredElsewhere(const JsonObject& answer) co
     stored.nodes[id] = {member.Get<std::string>("grpc"), member.Get<std::string>("http")};
     is_silent |= id == self_ && member.Has("error");
   }
-  const std::map<NodeId, Member> differing = DifferingAddresses(stored, advisor_.given);
+  const std::map<NodeId, Member> differing = DifferingAddresses(stored, remedy_formatter_.given);
   if (!is_silent || !differing.contains(self_)) return {};
-  return advisor_.CommandFor(ReplaceByItself(stored, self_, differing.at(self_)), stored.nodes);
+  return remedy_formatter_.CommandFor(ReplaceByItself(stored, self_, differing.at(self_)), stored.nodes);
 }
 
 absl::Status ClusterJoiner::SendJoinRequest(std::string& command) const {

@@ -12,7 +12,7 @@
 #include "base/net/tls_files.h"
 #include "library/logging/log.h"
 #include "raft/env/thread_loop.h"
-#include "server/api/cluster/advisor.h"
+#include "server/api/cluster/remedy_formatter.h"
 #include "server/app/config/options.h"
 
 namespace raftly {
@@ -50,7 +50,7 @@ class ClusterJoiner {
   std::string CommandIfStoredElsewhere(const JsonObject& answer) const;
 
   const NodeId self_;
-  const Advisor advisor_;
+  const RemedyFormatter remedy_formatter_;
   const ServerUrl url_;
   const std::string body_;
   const std::string token_;

@@ -135,7 +135,7 @@ GrpcErrorHandler GrpcErrorsTo(const Logger& log) {
   };
 }
 
-// Only a node that founds a cluster stores the addresses in its flags.
+// Only an initial member stores the addresses in its flags.
 absl::Status CheckFirstAddresses(FileSystem& files, const Options& options) {
   if (options.join || !options.restore.empty() || files.Read(options.data_dir + "/identity").ok())
     return absl::OkStatus();
@@ -185,11 +185,11 @@ int Serve(const Options& options) {
   if (std::getenv("GRPC_VERBOSITY") == nullptr) grpc_log.emplace(GrpcErrorsTo(log));
   const auto flush_log = [&log] { log.Flush(kLogFlushTimeout); };
   const auto files = NewPosixFileSystem();
-  const auto print_remedy = [&](const absl::Status& why) { std::fputs(RemedyFor(why, options).c_str(), stderr); };
+  const auto print_remedy = [&](const absl::Status& why) { std::fputs(DescribeRemedy(why, options).c_str(), stderr); };
   if (auto status = PrepareDataDirectory(*files, options, log); !status.ok()) {
     flush_log();
     Fail(status);
-    if (CureOf(status)) print_remedy(status);
+    if (RemedyOf(status)) print_remedy(status);
     return ExitStatusFor(status);
   }
   Server server(options, log, [&](const absl::Status& why) {

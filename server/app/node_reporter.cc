@@ -325,7 +325,7 @@ NodeReport NodeReporter::Report() {
   if (status.leader.empty()) report.leaderless_ms = MsSince(leaderless_since_, now);
   report.peers = DescribePeers(now, status);
   report.lost_directory = status.lost_directory;
-  report.held_back_by = status.held_back_by;
+  report.bootstrap_blocked_by = status.bootstrap_blocked_by;
   report.second_cluster = status.second_cluster;
   if (status.ready && status.members->nodes.contains(options_.id)) {
     const std::string& stored = status.members->nodes.at(options_.id).peer_address;

@@ -9,8 +9,8 @@
 namespace raftly {
 namespace {
 
-// Returns a shell command that starts this server without the flags that name other nodes, or that found a cluster. The
-// command contains all other flags, including those from the environment and the configuration file.
+// Returns a shell command that starts this server without the flags that name other nodes, or that bootstrap a cluster.
+// The command contains all other flags, including those from the environment and the configuration file.
 std::string StartWithoutOthers(const Options& options) {
   const std::set<std::string> omitted = {"config",          "peers",   "http-peers",           "join",
                                          "join-token-file", "restore", "initial-cluster-state"};
@@ -43,16 +43,16 @@ std::string AnotherMember(const Options& options) {
 }
 
 std::string RejoinCommands(const Options& options) {
-  const Advisor advisor = AdvisorOf(options);
+  const RemedyFormatter remedy_formatter = RemedyFormatterOf(options);
   const std::string other = AnotherMember(options);
   // The derived host "localhost" is right only if the other nodes are on this machine too.
   const bool is_local = StaysOnThisMachine(SplitAddress(other));
-  const Member own = (is_local ? FirstMembers(options) : advisor.given).at(options.id);
-  const Cure replace = ReplaceByItself({}, options.id, own);
-  return absl::StrCat("  ", advisor.CommandFor(replace, {{"", {.client_address = other}}}), "\n  ",
+  const Member own = (is_local ? FirstMembers(options) : remedy_formatter.given).at(options.id);
+  const Remedy replace = ReplaceByItself({}, options.id, own);
+  return absl::StrCat("  ", remedy_formatter.CommandFor(replace, {{"", {.client_address = other}}}), "\n  ",
                       StartWithoutOthers(options), " -join ",
-                      ShellQuoted((advisor.https ? "https://" : "http://") + other),
-                      advisor.needs_token ? " -join-token-file '<token-file>'" : "", "\n");
+                      ShellQuoted((remedy_formatter.https ? "https://" : "http://") + other),
+                      remedy_formatter.needs_token ? " -join-token-file '<token-file>'" : "", "\n");
 }
 
 // The operator may run a command in another directory than the server.
@@ -63,7 +63,7 @@ std::string Absolute(const std::string& path) {
 
 }  // namespace
 
-Advisor AdvisorOf(const Options& options) {
+RemedyFormatter RemedyFormatterOf(const Options& options) {
   std::map<NodeId, Member> given = FirstMembers(options);
   // A node that has joined may know no host of its own, and derives "localhost".
   if (IsWildcardHost(options.grpc.host) && !options.own_grpc && !options.has_own_http_address)
@@ -76,8 +76,8 @@ Advisor AdvisorOf(const Options& options) {
           .needs_token = !options.tokens.path.empty()};
 }
 
-std::string RemedyFor(const absl::Status& why, const Options& options) {
-  if (const std::optional<Cure> cure = CureOf(why); cure && cure->kind == Cure::Kind::kRejoin)
+std::string DescribeRemedy(const absl::Status& why, const Options& options) {
+  if (const std::optional<Remedy> remedy = RemedyOf(why); remedy && remedy->kind == Remedy::Kind::kRejoin)
     return RejoinCommands(options);
   if (!absl::IsDataLoss(why)) return {};
   // We cannot tell whether the cluster has other members, so give advice for both cases. Even a node that was started

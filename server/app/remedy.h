@@ -4,15 +4,15 @@
 #include <string>
 
 #include "absl/status/status.h"
-#include "server/api/cluster/advisor.h"
+#include "server/api/cluster/remedy_formatter.h"
 #include "server/app/config/options.h"
 
 namespace raftly {
 
-Advisor AdvisorOf(const Options& options);
+RemedyFormatter RemedyFormatterOf(const Options& options);
 
-// Returns the lines that follow the error `why`, or "" if it is neither DataLoss nor has a Cure. The indented ones are
-// shell commands, in which the operator must fill in placeholders such as <token-file>.
-std::string RemedyFor(const absl::Status& why, const Options& options);
+// Returns the lines that follow the error `why`, or "" if it is neither DataLoss nor has a Remedy. The indented ones
+// are shell commands, in which the operator must fill in placeholders such as <token-file>.
+std::string DescribeRemedy(const absl::Status& why, const Options& options);
 
 }  // namespace raftly

@@ -57,7 +57,7 @@ ApiConfig ApiConfigOf(const Options& options, const Credentials& credentials) {
                    .chaos = options.chaos,
                    .tls = [&credentials] { return credentials.peer_http_tls(); },
                    .new_unique_id = NewUniqueId,
-                   .advisor = AdvisorOf(options)};
+                   .remedy_formatter = RemedyFormatterOf(options)};
   for (const auto& [id, address] : options.peers) config.others.push_back(id);
   return config;
 }

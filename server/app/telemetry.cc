@@ -9,11 +9,11 @@ namespace raftly {
 namespace {
 
 NodeLogger::Advice AdviceOf(const Options& options) {
-  const Advisor advisor = AdvisorOf(options);
-  const auto describe = [advisor](const Cure& cure, const Members& members) {
-    return LogField("command", advisor.CommandFor(cure, members.nodes));
+  const RemedyFormatter remedy_formatter = RemedyFormatterOf(options);
+  const auto describe = [remedy_formatter](const Remedy& remedy, const Members& members) {
+    return LogField("command", remedy_formatter.CommandFor(remedy, members.nodes));
   };
-  return {.self = options.id, .given = advisor.given, .describe = describe, .joins = options.join.has_value()};
+  return {.self = options.id, .given = remedy_formatter.given, .describe = describe, .joins = options.join.has_value()};
 }
 
 void WriteAccessLog(const Logger& log, const CompletedRequest& served) {

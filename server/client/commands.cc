@@ -386,7 +386,7 @@ class Runner {
     if (!endpoints.ok()) return endpoints.status();
     const auto answer = (*endpoints)->Send(MembersRequest(command_), client::Clock::now() + command_.deadline);
     if (!answer.ok()) return answer.status();
-    cure_ = JsonDocument(answer->body).object().Get<std::string>("command", "");
+    remedy_ = JsonDocument(answer->body).object().Get<std::string>("command", "");
     // Here, HTTP 412 means that the cluster refused the command. client::Rejected() would misreport it as a version
     // conflict on a key.
     if (answer->status == 412) return absl::FailedPreconditionError(client::Describe(*answer));
@@ -449,7 +449,7 @@ class Runner {
     const std::string key = client::IdempotencyKeyOf(status);
     if (command_.json) {
       Json json = {{"error", message}};
-      if (!cure_.empty()) json["command"] = cure_;
+      if (!remedy_.empty()) json["command"] = remedy_;
       if (version) json["version"] = *version;
       if (code == ExitCode::kUnknown && !key.empty()) json["idempotency_key"] = key;
       std::fprintf(err_, "%s\n", Dump(json).c_str());
@@ -467,7 +467,7 @@ class Runner {
       absl::StrAppend(&message, " (the outcome is unknown; check it with \"", check, "\")");
     }
     PrintMessages(err_, "raftly-client: " + message + "\n");
-    if (!cure_.empty()) std::fprintf(err_, "  %s\n", cure_.c_str());
+    if (!remedy_.empty()) std::fprintf(err_, "  %s\n", remedy_.c_str());
     return code;
   }
 
@@ -475,7 +475,7 @@ class Runner {
   std::FILE* const out_;
   std::FILE* const err_;
   ExitCode code_ = ExitCode::kDone;
-  std::string cure_;  // the command that the server has proposed with its error
+  std::string remedy_;  // the command that the server has proposed with its error
 };
 
 }  // namespace

@@ -25,7 +25,7 @@ class Addresses(Machines):
         self.start(1, *peer_flags(right_addresses(*range(1, 102))))
         self.wait_for(lambda: "at most 100 members" in self.log(1))
 
-    def test_empty_nodes_found_no_cluster_until_all_nodes_are_empty(self):
+    def test_empty_nodes_bootstrap_only_when_all_nodes_are_empty(self):
         self.start_cluster()
         for i in (2, 3):
             self.wipe(i)
@@ -46,7 +46,7 @@ class Addresses(Machines):
             self.start(i, *USUAL, USUAL[0].replace("10.0.0.1", "machine1"))
             self.wait_for(lambda: "cluster_on=node1" in self.log(i))
         self.assertEqual(request(2, "PUT", "/keys/k", {"value": "second cluster"})[0], 503)
-        self.wait_for(lambda: "'held_back'" in str(request(2, "GET", "/api/cluster/health")))
+        self.wait_for(lambda: "'bootstrap_blocked'" in str(request(2, "GET", "/api/cluster/health")))
         for i in (2, 3):
             self.do(f"raftly-client 10.0.0.1:8001 member add node{i} 10.0.0.{i}:7001 10.0.0.{i}:8001")
         self.await_voters(right_addresses(1, 2, 3))
@@ -79,7 +79,7 @@ class Addresses(Machines):
         self.start(1)
         self.wait_for(lambda: "sudo -u '#1000'" in self.log(1))
 
-    def test_founder_without_an_address_is_refused(self):
+    def test_initial_member_without_an_address_is_refused(self):
         self.assertEqual(self.start(1, PEERS[1]).wait(), 1)
         self.assertRegex(self.log(1), "loopback address.*-http-peers")
 
@@ -91,7 +91,7 @@ class Addresses(Machines):
         own.wait()
         self.start(2, "-join=http://10.0.0.1:8001", host="10.0.0.2")
         self.assertEqual(self.wait_for(self.servers[2].poll), 1)
-        self.assertIn("founded alone", self.log(2))
+        self.assertIn("bootstrapped alone", self.log(2))
         self.assertEqual(list(addresses(1)), ["node1"])
 
     def test_cluster_that_has_shrunk_to_one_node_may_keep_its_peers(self):
@@ -107,7 +107,7 @@ class Addresses(Machines):
         self.start(1, "-join=http://10.0.0.2:8001", host="10.0.0.1")
         self.wait_for(lambda: "-join is ignored" in self.log(1) and writes(1))
 
-    def test_founder_with_one_address_for_two_peers_is_refused(self):
+    def test_initial_member_with_one_address_for_two_peers_is_refused(self):
         node = self.start(1, "-peers=node2=10.0.0.2:7001,node3=10.0.0.2:7001", HTTP_PEERS)
         self.assertTrue(eventually(lambda: node.poll() is not None or addresses(1)))
         self.assertIn("node2 and node3 both have the address 10.0.0.2:7001", self.log(1))

@@ -100,11 +100,11 @@ class Advice(Machines):
         self.start(3, *USUAL)
         self.problem(3, "directory_lost")
         self.do(f"{MEMBER} remove node3")
-        self.assertIn("`member add`", self.problem(3, "held_back", "action")["action"])
+        self.assertIn("`member add`", self.problem(3, "bootstrap_blocked", "action")["action"])
         self.do(f"{MEMBER} add node3 10.0.0.3:7001 10.0.0.3:8001")
         self.await_voters(THREE)
 
-    def test_founders_that_have_tried_to_join_before(self):
+    def test_initial_members_that_have_tried_to_join_before(self):
         def remembers_joining(i):
             self.start(i, JOIN)
             self.wait_for(lambda: " serving " in self.log(i))
@@ -138,7 +138,7 @@ class Advice(Machines):
             self.wait_for(lambda: self.shell(command).returncode == 0)
         self.await_voters(five)
 
-    def test_founder_of_a_second_cluster_is_not_healthy(self):
+    def test_node_of_a_second_cluster_is_not_healthy(self):
         self.start_alone()
         for i in (2, 3):
             self.start(i, JOIN)
@@ -286,7 +286,7 @@ class Advice(Machines):
         self.do(f"{MEMBER} remove node1")
         self.await_voters(right_addresses(2))
 
-    def test_founder_on_loopback(self):
+    def test_initial_member_on_loopback(self):
         self.start(1)
         self.wait_for(lambda: writes(1))
         joiner = self.start(2, JOIN)
@@ -330,7 +330,7 @@ class Advice(Machines):
         existing = [*USUAL, "-initial-cluster-state=existing"]
         self.start_alone()
         self.stop(1)
-        self.assertEqual(self.refused_start(1, *existing), [], "the others may have founded a cluster")
+        self.assertEqual(self.refused_start(1, *existing), [], "the others may have bootstrapped a cluster")
         self.assertIn("start this node without peers", self.log(1))
         self.start(1, host="10.0.0.1")
         self.wait_for(lambda: request(1, "GET", "/keys/k")[0] == 200)
@@ -342,7 +342,7 @@ class Advice(Machines):
             self.await_voters(right_addresses(1, i))
             if i == 1:
                 self.stop(1)
-                self.assertEqual(self.refused_start(1, *existing), [], "on each node, a command would found a cluster")
+                self.assertEqual(self.refused_start(1, *existing), [], "on each node, a command would bootstrap")
                 self.assertIn("restore one node, and let the others join", self.log(1))
                 self.start(1, *existing, "-peers=node1=10.0.0.1:7001")
                 self.wait_for(lambda: request(1, "GET", "/keys/k")[0] == 200)

@@ -71,13 +71,13 @@ void AddRequests(Samples& samples) {
   header.wants_peer_info = true;
   samples.Add(AppendRequest{{7}, "n1", kPosition, SampleEntries(), /*commit=*/{299}, /*leader_last=*/{310}, header});
   samples.Add(AppendRequest{.term = {7}, .leader = "n1", .applied = {298}});
-  header.start = 77;
+  header.run_id = 77;
   samples.Add(VoteRequest{.term = {7}, .candidate = "n1", .last_log = kPosition, .pre_vote = true, .header = header});
   samples.Add(VoteRequest{.term = {7}, .candidate = "n1", .last_log = kPosition, .leadership_transfer = true});
 }
 
 void AddReplies(Samples& samples) {
-  const PeerInfo peer{.incarnation = "incarnation", .version = "0.1.0", .start = 77};
+  const PeerInfo peer{.incarnation = "incarnation", .version = "0.1.0", .run_id = 77};
   const Duration time = std::chrono::microseconds(250);
   samples.Add(VoteReply{.term = {7}, .granted = true, .peer_info = peer});
   samples.Add(VoteReply{.term = {7}, .excluded_at = {300}, .members = {"n1", "n2"}, .candidate_is_clone = true});

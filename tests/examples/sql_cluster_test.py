@@ -79,13 +79,13 @@ def write(nodes, statement):
 class SqlClusterTest(unittest.TestCase):
     def setUp(self):
         self.home = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
-        *self.founders, self.fourth = [f"127.0.0.1:{port}" for port in free_ports(4)]
-        self.nodes = [self.start(address) for address in self.founders]
+        *self.initial_members, self.fourth = [f"127.0.0.1:{port}" for port in free_ports(4)]
+        self.nodes = [self.start(address) for address in self.initial_members]
         # The table has no unique key, so a statement that runs twice leaves two rows.
         self.assertEqual(write(self.nodes, "CREATE TABLE t(n, padding)"), "ok")
 
     def start(self, address, *flags):
-        node = SqlNode(self.home, address, [other for other in self.founders if other != address], *flags)
+        node = SqlNode(self.home, address, [other for other in self.initial_members if other != address], *flags)
         self.addCleanup(node.kill)
         return node
 

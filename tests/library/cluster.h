@@ -72,7 +72,7 @@ class Cluster : public ::testing::Test {
   std::string Log(const NodeId& id);
 
   void SetMembers(const std::vector<NodeId>& ids);
-  // Starts the founders, and waits until all are voters and know the cluster's id.
+  // Starts the initial members, and waits until all are voters and know the cluster's id.
   void StartCluster(const std::vector<NodeId>& ids);
   // Starts the node with a new state machine.
   absl::Status TryStart(const NodeId& id);

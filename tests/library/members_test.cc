@@ -293,7 +293,7 @@ TEST_F(Membership, AddressesThatOtherMachinesCannotUseAreRefused) {
   EXPECT_TRUE(Fails(TryStart("b"), Code::kInvalidArgument, "listen_address"));
 }
 
-TEST_F(Membership, FounderThatLostItsDirectoryRefusesClientsUntilItJoins) {
+TEST_F(Membership, SoleInitialMemberThatLostItsDirectoryRefusesClientsUntilItJoins) {
   defaults_.accept_joins = true;
   StartCluster({"a"});
   for (const char* id : {"b", "c"}) {
@@ -328,7 +328,7 @@ TEST_F(Membership, CallThatAWipedNodeLogsBringsItBack) {
   WaitUntilVoter("c");
 }
 
-TEST_F(Membership, CallInTheRefusalMovesAFounderOffLoopback) {
+TEST_F(Membership, CallInTheRefusalMovesAnInitialMemberOffLoopback) {
   StartCluster({"a"});
   EXPECT_TRUE(Fails(node("a").AddMember("b", "http://b:7002"), Code::kInvalidArgument, "host:port"));
   EXPECT_TRUE(

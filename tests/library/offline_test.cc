@@ -269,7 +269,7 @@ TEST_F(Adopting, NodesThatJoinGetTheExistingData) {
 
   ASSERT_EQ(AdoptAs("a"), absl::OkStatus());
   options("a").members["b"] = address("b");
-  EXPECT_TRUE(Fails(TryStart("a"), Code::kFailedPrecondition, "founded alone"));
+  EXPECT_TRUE(Fails(TryStart("a"), Code::kFailedPrecondition, "bootstrapped alone"));
   options("a").members.erase("b");
   options("a").accept_joins = true;
   Start("a");

@@ -12,7 +12,7 @@ raftly_test(node_test
 # Tests of the classes that make a node's decisions. They link neither the node nor a transport.
 raftly_test(node_parts_test
   SOURCES apply_watchdog_test.cc ../../raft/node/apply_watchdog.cc
-          membership/founder_guard_test.cc membership/founding_rule_test.cc
+          membership/bootstrap_rule_test.cc
           membership/membership_driver_test.cc membership/peer_verifier_test.cc repair/integrity_test.cc
           repair/repair_server_test.cc state/result_digest_test.cc ../core/support/driver.cc ../core/support/notation.cc
   LIBS raftly_repair absl::strings)

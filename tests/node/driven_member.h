@@ -12,7 +12,7 @@ namespace raftly::testing {
 
 // The data directory of the nth member, and the random id of its process.
 inline std::string DirectoryOf(uint64_t n) { return UniqueId(1, n); }
-inline uint64_t StartOf(uint64_t n) { return 100 + n; }
+inline uint64_t RunIdOf(uint64_t n) { return 100 + n; }
 
 struct DrivenMember {
   explicit DrivenMember(DrivenNode driven) : node(std::move(driven)) {
@@ -22,7 +22,7 @@ struct DrivenMember {
     uint64_t n = 0;
     for (const char* id : {"a", "b", "c"}) {
       ++n;
-      first.nodes[id] = {.incarnation = DirectoryOf(n), .start = StartOf(n)};
+      first.nodes[id] = {.incarnation = DirectoryOf(n), .run_id = RunIdOf(n)};
     }
     members.Record(Index{}, EncodeMembers(first));
     members.SwitchTo(core().configuration(), Index{}, Index{});
@@ -33,7 +33,7 @@ struct DrivenMember {
   DrivenNode node;
   FaultyFiles files;
   NodeIdentity identity{
-      files, "data", "a", {.incarnation = DirectoryOf(1), .cluster_id = UniqueId(7, 7), .start = StartOf(1)}};
+      files, "data", "a", {.incarnation = DirectoryOf(1), .cluster_id = UniqueId(7, 7), .run_id = RunIdOf(1)}};
   MemberTable members{{}};
 };
 

@@ -287,7 +287,7 @@ class CertificatesTest(unittest.TestCase):
 class UnitTest(unittest.TestCase):
     """Runs a command of the unit without systemd. debian_inside.sh tests the whole unit."""
 
-    def test_stop_withdraws_an_unused_permission_to_found_a_cluster(self):
+    def test_stop_withdraws_an_unused_permission_to_bootstrap(self):
         [command] = re.findall(r"^ExecStopPost=\+(.*)", (ROOT / "packaging/raftly@.service").read_text(), re.M)
         once = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()), "once")
         for flags, remains in ((None, False), ("-join=node1:8001", True), ("-initial-cluster-state=new", False)):

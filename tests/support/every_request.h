@@ -8,8 +8,8 @@
 
 namespace raftly {
 
-// Returns sample requests of every type except Inquiry and JoinRequest, which anybody may send, with `from` as the
-// sender. They use the high term 100, so that the receiver does not reject them as outdated. The list begins with:
+// Returns sample requests of every type except IdentifyRequest and JoinRequest, which anybody may send, with `from` as
+// the sender. They use the high term 100, so that the receiver does not reject them as outdated. The list begins with:
 // pre-vote, vote, AppendEntries, InstallSnapshot.
 inline std::vector<Request> EveryRequestFrom(const NodeId& from, const MessageHeader& header = {}) {
   static_assert(std::variant_size_v<Request> == 10, "add the new type of request here");

@@ -4,8 +4,8 @@
 (* The network is the set `sent`. A message may be received any number of times, in any order, or never. So sending  *)
 (* a message early loses no behaviour, and each step sends everything that may be sent. This saves many states.      *)
 EXTENDS Raft, TLC
-CONSTANTS Founders,           \* the first voters; the other servers can join
-          NamedFromTheStart,  \* whether the first configuration names the incarnations of the founders
+CONSTANTS InitialMembers,     \* the first voters; the other servers can join
+          NamedFromTheStart,  \* whether the first configuration names the incarnations of the initial members
           Features,           \* a subset of {"pre_vote", "transfer", "snapshots", "members"}
           Off,                \* the names of the rules that are switched off
           WipeAfter,          \* a server loses its data directory only after a commit in this term
@@ -143,8 +143,8 @@ Wipe(i) ==
     IN  Reincarnate(i, empty, 0, NoConfiguration)
 
 Init ==
-  LET founded == Configuration(Founders, {}, {}, IF NamedFromTheStart THEN Founders \X {1} ELSE {}) IN
-  /\ server = [i \in Server |-> IF i \in Founders THEN Blank(EmptyDisk, founded)
+  LET initial == Configuration(InitialMembers, {}, {}, IF NamedFromTheStart THEN InitialMembers \X {1} ELSE {}) IN
+  /\ server = [i \in Server |-> IF i \in InitialMembers THEN Blank(EmptyDisk, initial)
                                 ELSE Blank([EmptyDisk EXCEPT !.mayVote = FALSE], NoConfiguration)]
   /\ history = NoHistory /\ sent = {} /\ restarts = 0 /\ wipes = 0
 
@@ -159,5 +159,5 @@ Next ==
        /\ \E old \in {sent} : sent' = Network(old, i)'
     \/ \E n \in DOMAIN server[i].reads : AnswerRead(i, n) /\ UNCHANGED <<restarts, wipes>>
 
-Symmetry == Permutations(Founders)
+Symmetry == Permutations(InitialMembers)
 =============================================================================

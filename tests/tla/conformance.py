@@ -21,7 +21,7 @@ INCIDENTS = ROOT / "lab" / "incidents"
 SHORT_SEEDS = range(1, 9)
 SHORT_SEED_MS = 8000
 # Runs that the specification used to reject, until the flaw in Raftly was fixed.
-CLOSED_HOLES = ["unnamed-founder-loses-directory", "last-write-is-damaged"]
+CLOSED_HOLES = ["unnamed-initial-member-loses-directory", "last-write-is-damaged"]
 # Starting TLC takes about as long as checking 5,000 lines, so one run of TLC checks several traces.
 LINES_PER_RUN = 25_000
 # At most this many lines of a trace are checked. TLC gets about 4 GB of memory for them.

@@ -7,7 +7,7 @@ import tlc
 # `violates` names the invariant that TLC must find violated, or is None if the model must be safe.
 Model = collections.namedtuple("Model", "name constants violates", defaults=[None])
 
-TWO_SERVERS = {"Server": "{a, b}", "Founders": "{a, b}"}
+TWO_SERVERS = {"Server": "{a, b}", "InitialMembers": "{a, b}"}
 # An initial member loses its data directory before the leader of term 1 knows its incarnation.
 UNNAMED = {"NamedFromTheStart": "FALSE", "MaxWipes": 1, "WipeAfter": 2}
 

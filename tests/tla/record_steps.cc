@@ -149,7 +149,7 @@ class StepRecorder : public ExperimentRunner {
     processes_[node] = {.open = {{"e", "start"},
                                  {"incarnation", opened.hard_state.owner.incarnation},
                                  {"old_copy", cluster().has_old_copy(node)},
-                                 {"founders", cluster().InitialConfiguration(node).voters},
+                                 {"initial_members", cluster().InitialConfiguration(node).voters},
                                  {"base", Of(opened.base)},
                                  {"entries", Of(opened.entries)}}};
   }

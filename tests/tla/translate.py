@@ -113,7 +113,7 @@ class Node:
         self.writes = collections.deque()
         action = "RestoreOldCopy" if record["old_copy"] else "Reincarnate" if is_new else "Restart"
         self.emit(action, state["term"], state["vote"], state["may_vote"], self.incarnation, Position(*record["base"]),
-                  self.run.entries(record["entries"]), state["commit"], frozenset(record["founders"]))
+                  self.run.entries(record["entries"]), state["commit"], frozenset(record["initial_members"]))
         self.emit("UsesConfiguration", *sets_of(state["config"]), "snapshot" if state["commit"] else "start")
 
     def on_addressed(self, record):

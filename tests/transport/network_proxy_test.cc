@@ -272,9 +272,9 @@ TEST_F(NetworkProxyTest, CountsTrafficPerDirectedLink) {
                                              LinkTraffic{.from = "b", .to = "a", .votes = 1}));
 }
 
-TEST_F(NetworkProxyTest, InquiryIsNotCountedAsAVote) {
+TEST_F(NetworkProxyTest, IdentifyIsNotCountedAsAVote) {
   a.Install("a", "b", Drop{});
-  a.proxy.Call("b", Inquiry{.from = "a"}, 1s, answers.Callback());
+  a.proxy.Call("b", IdentifyRequest{.from = "a"}, 1s, answers.Callback());
   EXPECT_THAT(a.proxy.traffic(), ElementsAre(LinkTraffic{.from = "a", .to = "b", .losses = 1}));
 }
 

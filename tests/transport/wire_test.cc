@@ -72,7 +72,7 @@ TEST(Wire, ReadIndex) {
 // Tests the fields that identify a peer. An "incarnation" is the id of a node's data directory. A request can say which
 // incarnation it is meant for. A reply can give the replying node's incarnation and version.
 TEST(Wire, AnInquiryTravelsAsAPreVoteForTermZero) {
-  const Inquiry inquiry{.from = "a", .header = {.to = "b", .wants_peer_info = true}};
+  const IdentifyRequest inquiry{.from = "a", .header = {.to = "b", .wants_peer_info = true}};
   const VoteRequest pre_vote{.candidate = "a", .pre_vote = true, .header = inquiry.header};
   EXPECT_EQ(Encode(inquiry).SerializeAsString(), Encode(pre_vote).SerializeAsString());
   EXPECT_TRUE(DecodeVoteOrInquiry(Encode(inquiry)).value() == Request(inquiry));
@@ -99,7 +99,7 @@ TEST(Wire, PeerInfo) {
 TEST(Wire, OldCopiesAndClones) {
   const LogPosition held{{2}, {9}};
   ExpectGolden<pb::AppendEntriesRequest>(AppendRequest{.header = {.to_held = held}}, "f001 02  f801 09");
-  ExpectGolden<pb::VoteRequest>(VoteRequest{.header = {.wants_peer_info = true, .start = 7, .to_held = held}},
+  ExpectGolden<pb::VoteRequest>(VoteRequest{.header = {.wants_peer_info = true, .run_id = 7, .to_held = held}},
                                 "f001 02  f801 09  8002 07  f806 01");
   ExpectGolden<pb::VoteResponse>(VoteReply{.peer_info = PeerInfo{"i", "v", 7}, .candidate_is_clone = true},
                                  "8002 07  8802 01  b206 01 69  ba06 01 76");

@@ -32,7 +32,7 @@ absl::Status GrpcTransport::Start(Handler handler) {
   // A peer that asks for a vote may have just restarted. Reconnect to it now, because gRPC's backoff could otherwise
   // delay our messages to it by up to a second.
   auto handle = [this, handler = std::move(handler)](Request request, ReplyFn reply) {
-    if (IsVoteOrInquiry(request)) client_->ResetConnectBackoff(SenderOf(request));
+    if (IsVoteOrIdentify(request)) client_->ResetConnectBackoff(SenderOf(request));
     handler(std::move(request), std::move(reply));
   };
   server_->Serve(std::move(handle), std::move(on_broken));

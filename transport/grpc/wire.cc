@@ -105,7 +105,7 @@ void EncodeHeader(const MessageHeader& header, Message& message) {
     message.set_to_held_term(header.to_held.term.value);
     message.set_to_held_index(header.to_held.index.value);
   }
-  if constexpr (requires { message.from_start(); }) message.set_from_start(header.start);
+  if constexpr (requires { message.from_start(); }) message.set_from_start(header.run_id);
   if constexpr (requires { message.wants_peer_info(); }) message.set_wants_peer_info(header.wants_peer_info);
 }
 
@@ -120,7 +120,7 @@ MessageHeader DecodeHeader(Message& message) {
   }
   if constexpr (requires { message.to_held_index(); })
     header.to_held = {{message.to_held_term()}, {message.to_held_index()}};
-  if constexpr (requires { message.from_start(); }) header.start = message.from_start();
+  if constexpr (requires { message.from_start(); }) header.run_id = message.from_start();
   if constexpr (requires { message.wants_peer_info(); }) header.wants_peer_info = message.wants_peer_info();
   return header;
 }
@@ -130,7 +130,7 @@ void EncodePeerInfo(const std::optional<PeerInfo>& info, Message& message) {
   if (!info) return;
   message.set_incarnation(info->incarnation);
   message.set_version(info->version);
-  message.set_start(info->start);
+  message.set_start(info->run_id);
 }
 
 template <class Message>
@@ -163,7 +163,7 @@ absl::StatusOr<VoteRequest> Decode(pb::VoteRequest&& message) {
 }
 
 // An inquiry travels as a pre-vote for term 0, which no implementation of Raft grants.
-pb::VoteRequest Encode(const Inquiry& inquiry) {
+pb::VoteRequest Encode(const IdentifyRequest& inquiry) {
   return Encode(VoteRequest{.candidate = inquiry.from, .pre_vote = true, .header = inquiry.header});
 }
 
@@ -171,7 +171,7 @@ absl::StatusOr<Request> DecodeVoteOrInquiry(pb::VoteRequest&& message) {
   absl::StatusOr<VoteRequest> vote = Decode(std::move(message));
   if (!vote.ok()) return vote.status();
   if (!vote->pre_vote || vote->term) return Request(*std::move(vote));
-  return Request(Inquiry{.from = std::move(vote->candidate), .header = std::move(vote->header)});
+  return Request(IdentifyRequest{.from = std::move(vote->candidate), .header = std::move(vote->header)});
 }
 
 pb::VoteResponse Encode(const VoteReply& reply) {

@@ -12,7 +12,7 @@
 namespace raftly {
 
 pb::VoteRequest Encode(const VoteRequest& request);
-pb::VoteRequest Encode(const Inquiry& inquiry);
+pb::VoteRequest Encode(const IdentifyRequest& inquiry);
 pb::VoteResponse Encode(const VoteReply& reply);
 pb::AppendEntriesRequest Encode(const AppendRequest& request);
 pb::AppendEntriesRequest EncodeWithoutEntries(const AppendRequest& request);
@@ -52,7 +52,7 @@ absl::StatusOr<ForwardReply> Decode(pb::ForwardResponse&& message);
 absl::StatusOr<JoinRequest> Decode(pb::JoinRequest&& message);
 absl::StatusOr<JoinReply> Decode(pb::JoinResponse&& message);
 
-// Returns a VoteRequest or an Inquiry.
+// Returns a VoteRequest or an IdentifyRequest.
 absl::StatusOr<Request> DecodeVoteOrInquiry(pb::VoteRequest&& message);
 absl::StatusOr<Request> DecodeRequest(pb::ReplicateRequest& message);
 absl::StatusOr<Reply> DecodeReply(pb::ReplicateResponse& message);

@@ -135,9 +135,9 @@ struct VotingRightChanged {
   bool in_memory_only = false;
 };
 
-// Tells RaftCore whether this node may help to found a cluster, as it may at first. Without that right, it supports no
-// candidate whose log is empty, not even itself. The input leaves a follower's election timer alone.
-struct FoundingRightChanged {
+// Tells RaftCore whether this node may help to bootstrap a cluster, as it may at first. Without that right, it supports
+// no candidate whose log is empty, not even itself. The input leaves a follower's election timer alone.
+struct BootstrapRightChanged {
   bool granted = false;
 };
 
@@ -151,7 +151,7 @@ struct IncarnationChanged {
 using Input = std::variant<TimePassed, RequestReceived, CallDone, WriteDone, Proposed, ReadRequested, TimingsChanged,
                            SpaceChanged, SnapshotTaken, ChunkStored, ChunkSent, ChunkUnavailable, LogReadDone,
                            PeerFailureSuspected, TransferRequested, VotingRightChanged, IncarnationChanged,
-                           StateCorrupted, SnapshotStreamOpened, SnapshotStreamFailed, FoundingRightChanged>;
+                           StateCorrupted, SnapshotStreamOpened, SnapshotStreamFailed, BootstrapRightChanged>;
 
 // ---- Outputs -------------------------------------------------------------------------------------------------------
 

@@ -32,7 +32,7 @@ struct MessageHeader {
   // sender yet (raft/membership/admission.h).
   std::vector<std::string> admission_keys = {};
   // Identifies the sender's process: a random number that is chosen again after each restart.
-  uint64_t start = 0;
+  uint64_t run_id = 0;
   // The position of a committed entry that the receiver is known to have stored. If the receiver's log now ends before
   // that entry, the receiver has lost data, for example because its data directory was replaced by an old copy.
   LogPosition to_held = {};
@@ -43,7 +43,7 @@ struct MessageHeader {
 struct PeerInfo {
   std::string incarnation;  // id of the peer's data directory
   std::string version;
-  uint64_t start = 0;  // a random number that the peer draws each time it starts
+  uint64_t run_id = 0;  // a random number that the peer draws each time it starts
 
   bool operator==(const PeerInfo&) const = default;
 };
@@ -66,11 +66,11 @@ struct VoteRequest {
 // Asks a peer what it thinks of the sender, without any effect on either. The answer tells whether the address leads to
 // the expected node, and whether the sender was removed or is a clone. A candidate learns the same, so the answer is a
 // VoteReply, without a term or a vote. With MessageHeader::wants_peer_info, it only says who the peer is.
-struct Inquiry {
+struct IdentifyRequest {
   NodeId from;
   MessageHeader header = {};
 
-  bool operator==(const Inquiry&) const = default;
+  bool operator==(const IdentifyRequest&) const = default;
 };
 
 struct VoteReply {
@@ -89,7 +89,7 @@ struct VoteReply {
   // True if the candidate is a duplicate of a running node and must shut down. The voter has called the candidate's
   // configured address, and a different process answered with the candidate's data directory id.
   bool candidate_is_clone = false;
-  // The remaining fields tell a node without a cluster id whether it may found a cluster. RaftCore ignores them.
+  // The remaining fields tell a node without a cluster id whether it may bootstrap a cluster. RaftCore ignores them.
   bool has_cluster = false;  // the voter has a cluster id
   bool is_empty = false;     // the voter has neither a cluster id nor a log
   // If not empty, the voter's cluster rejects the sender for this reason, and the reply has no term.
@@ -344,8 +344,9 @@ struct JoinReply {
   bool operator==(const JoinReply&) const = default;
 };
 
-using Request = std::variant<VoteRequest, AppendRequest, InstallSnapshotRequest, ReadIndexRequest, ForwardRequest,
-                             TimeoutNowRequest, FetchEntriesRequest, FetchSnapshotRequest, Inquiry, JoinRequest>;
+using Request =
+    std::variant<VoteRequest, AppendRequest, InstallSnapshotRequest, ReadIndexRequest, ForwardRequest,
+                 TimeoutNowRequest, FetchEntriesRequest, FetchSnapshotRequest, IdentifyRequest, JoinRequest>;
 using Reply = std::variant<VoteReply, AppendReply, InstallSnapshotReply, ReadIndexReply, ForwardReply, TimeoutNowReply,
                            FetchEntriesReply, FetchSnapshotReply, JoinReply>;
 
@@ -358,7 +359,7 @@ inline const NodeId& SenderOf(const Request& request) {
   if (const auto* timeout_now = std::get_if<TimeoutNowRequest>(&request)) return timeout_now->leader;
   if (const auto* entries = std::get_if<FetchEntriesRequest>(&request)) return entries->from;
   if (const auto* chunk = std::get_if<FetchSnapshotRequest>(&request)) return chunk->from;
-  if (const auto* inquiry = std::get_if<Inquiry>(&request)) return inquiry->from;
+  if (const auto* identify = std::get_if<IdentifyRequest>(&request)) return identify->from;
   if (const auto* join = std::get_if<JoinRequest>(&request)) return join->from;
   return std::get<AppendRequest>(request).leader;
 }
@@ -371,8 +372,8 @@ inline Term TermOfReply(const Reply& reply) {
   return std::visit(term_of, reply);
 }
 // Whether a VoteReply answers the request.
-inline bool IsVoteOrInquiry(const Request& request) {
-  return std::holds_alternative<VoteRequest>(request) || std::holds_alternative<Inquiry>(request);
+inline bool IsVoteOrIdentify(const Request& request) {
+  return std::holds_alternative<VoteRequest>(request) || std::holds_alternative<IdentifyRequest>(request);
 }
 inline const MessageHeader& HeaderOf(const Request& request) {
   return std::visit([](const auto& any) -> const MessageHeader& { return any.header; }, request);
@@ -387,7 +388,7 @@ enum class Channel {
 inline Channel ChannelOf(const Request& request) {
   if (const auto* append = std::get_if<AppendRequest>(&request))
     return append->entries.empty() && !append->probe ? Channel::kControl : Channel::kData;
-  const bool small = IsVoteOrInquiry(request) || std::holds_alternative<ReadIndexRequest>(request) ||
+  const bool small = IsVoteOrIdentify(request) || std::holds_alternative<ReadIndexRequest>(request) ||
                      std::holds_alternative<TimeoutNowRequest>(request);
   return small ? Channel::kControl : Channel::kData;
 }

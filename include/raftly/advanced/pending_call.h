@@ -10,9 +10,9 @@
 namespace raftly {
 
 struct PendingCall {
-  enum class Kind { kPreVote, kVote, kAppend, kChunk, kReadIndex, kTimeoutNow, kInquiry };
+  enum class Kind { kPreVote, kVote, kAppend, kChunk, kReadIndex, kTimeoutNow, kIdentify };
 
-  bool is_pre_vote_or_inquiry() const { return kind == Kind::kPreVote || kind == Kind::kInquiry; }
+  bool is_pre_vote_or_identify() const { return kind == Kind::kPreVote || kind == Kind::kIdentify; }
 
   Kind kind = Kind::kAppend;
   CallId id;

@@ -82,7 +82,7 @@ class RaftCore {
   bool transferring_leadership() const { return leadership_transfer_.has_value(); }
   bool may_vote() const { return state_.hard_state().may_vote && !vote_suspended_; }
   bool vote_suspended() const { return vote_suspended_; }
-  bool may_found() const { return may_found_; }  // see FoundingRightChanged
+  bool may_bootstrap() const { return may_bootstrap_; }  // see BootstrapRightChanged
   // Whether this node has learned that it was removed from the cluster. The next message from a leader clears this.
   bool removed() const { return removed_; }
   // Whether a change to the HardState (term, vote, permission to vote) is not durable yet.
@@ -140,7 +140,7 @@ class RaftCore {
   void On(const PeerFailureSuspected& input);
   void On(const TransferRequested& input);
   void On(const VotingRightChanged& input);
-  void On(const FoundingRightChanged& input);
+  void On(const BootstrapRightChanged& input);
   void On(const IncarnationChanged& input);
   template <class CallOrAnswer>
   void Send(CallOrAnswer&& message) {
@@ -296,7 +296,7 @@ class RaftCore {
   ConfigurationHistory configurations_;
   bool removed_ = false;
   bool vote_suspended_ = false;  // see VotingRightChanged::in_memory_only
-  bool may_found_ = true;
+  bool may_bootstrap_ = true;
   // A leader that has removed itself from the cluster still has to transfer leadership. So we keep accepting its
   // messages until this deadline.
   Time removed_leader_deadline_;

@@ -54,10 +54,10 @@ class Assessment {
     if (seen_.configuration.voters.empty()) return AsOutsider(WithoutMembers());
     FindLeader();
     const MemberProblems members(seen_, reports_, health_.leader_id, leader_);
-    // The peers of a new node that is held back need not be the members of the cluster.
-    if (!ReportOf(seen_.self)->held_back_by.empty()) {
+    // The peers of a new node whose bootstrap is blocked need not be the members of the cluster.
+    if (!ReportOf(seen_.self)->bootstrap_blocked_by.empty()) {
       std::optional<HealthProblem> own = members.ExplainSilence(seen_.self);
-      if (own && own->kind == "held_back") {
+      if (own && own->kind == "bootstrap_blocked") {
         own->severity = Severity::kCritical;
         return AsOutsider({*own});
       }
@@ -250,7 +250,7 @@ class Assessment {
   bool StorageExplainsOutage() const {
     const auto has_storage = [this](const NodeId& id) {
       return ReportOf(id) != nullptr && ReportOf(id)->files.storage_error.empty() && !ReportOf(id)->lost_directory &&
-             ReportOf(id)->held_back_by.empty();
+             ReportOf(id)->bootstrap_blocked_by.empty();
     };
     return !HasQuorum(seen_.configuration, has_storage);
   }
@@ -277,10 +277,10 @@ class Assessment {
                                       Parenthesized(ReportOf(self)->peer_error), ".");
       problem.action = "Check that the nodes can reach each other's gRPC ports, and read their logs.";
       const auto never_voted = [](const auto& one) {
-        return one.second->term == 0 && one.second->held_back_by.empty();
+        return one.second->term == 0 && one.second->bootstrap_blocked_by.empty();
       };
       if (reports_.size() == seen_.nodes.size() && std::ranges::all_of(reports_, never_voted))
-        problem.action += " A node that once ran with `-join` helps to found a cluster only on a new data directory.";
+        problem.action += " A node that once ran with `-join` helps to bootstrap only on a new data directory.";
       problem.docs = kNetworkDocs;
     } else {
       problem.title = "too few voters can store writes";
@@ -464,7 +464,7 @@ bool ExplainsFailedRequests(const ClusterHealth& health, const NodeId& node) {
       "no_quorum",          "no_leader",          "fault_injected", "removed",       "members_unknown",
       "not_acknowledging",  "leader_unreachable", "lagging",        "disk_full",     "disk_slow",
       "memory_nearly_full", "state_corrupt",      "repairing",      "memory_full",   "storage_lost",
-      "file_damaged",       "descriptors_low",    "directory_lost", "address_wrong", "held_back"};
+      "file_damaged",       "descriptors_low",    "directory_lost", "address_wrong", "bootstrap_blocked"};
   return std::any_of(health.problems.begin(), health.problems.end(), [&](const HealthProblem& problem) {
     const bool affects_node = problem.node.empty() || problem.node == node || problem.node == health.leader_id;
     return affects_node && std::find(std::begin(kCauses), std::end(kCauses), problem.kind) != std::end(kCauses);

@@ -10,7 +10,7 @@
 
 #include "raftly/advanced/membership.h"
 #include "raftly/time.h"
-#include "server/api/cluster/advisor.h"
+#include "server/api/cluster/remedy_formatter.h"
 #include "server/api/health/health.h"
 #include "server/api/health/node_report.h"
 
@@ -35,7 +35,7 @@ struct ClusterObservation {
   std::map<NodeId, NodeObservation> nodes = {};  // must contain a report of the node `self`
   std::string cluster_id = {};
   std::map<NodeId, Member> members = {};  // with the addresses that this node uses
-  Advisor advisor = {};
+  RemedyFormatter remedy_formatter = {};
 };
 
 // Returns how long a node may be silent, or a cluster without a leader, before that counts as a problem. The result is

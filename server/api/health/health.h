@@ -27,7 +27,7 @@ struct HealthProblem {
   std::string evidence = {};
   std::string action = {};   // what the operator should do
   std::string docs = {};     // path of the documentation page that explains the problem
-  std::string command = {};  // a shell command that cures the problem; empty if there is none
+  std::string command = {};  // a shell command that solves the problem; empty if there is none
 
   // Whether both objects describe the same problem, possibly at different times.
   bool IsSameAs(const HealthProblem& other) const { return kind == other.kind && node == other.node; }

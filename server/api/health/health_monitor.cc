@@ -119,7 +119,7 @@ std::shared_ptr<const ClusterHealth> HealthMonitor::Assess() {
                                  .configuration = status.members->configuration,
                                  .cluster_id = status.cluster_id,
                                  .members = status.members->nodes,
-                                 .advisor = dependencies_.advisor};
+                                 .remedy_formatter = dependencies_.remedy_formatter};
   for (const auto& [node, peer] : peers_)
     observation.nodes[node] = {peer.report,
                                (now - peer.heard_at) / std::chrono::milliseconds(1),

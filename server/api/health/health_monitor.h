@@ -32,7 +32,7 @@ class HealthMonitor {
     std::function<NodeStatus()> status;
     std::function<NodeReport()> own_report;
     std::function<void(const ClusterHealth&)> on_assessed;
-    Advisor advisor = {};
+    RemedyFormatter remedy_formatter = {};
   };
 
   // Stop the event loop and the FanOut before destroying the monitor, because their threads call the monitor.

@@ -90,7 +90,8 @@ HealthProblem SecondCluster(const NodeReport& report) {
           .severity = Severity::kCritical,
           .node = report.id,
           .title = report.id + " refuses clients",
-          .evidence = report.id + " has founded a cluster, but another cluster knows it with an older data directory.",
+          .evidence = "Possible split brain: " + report.id +
+                      " has bootstrapped a cluster, but another cluster knows it with an older data directory.",
           .action = "Stop it first, and then follow the manual. Its log says what to do after a false alarm.",
           .docs = "docs/operations/recovery.md#a-lost-data-directory"};
 }

@@ -13,24 +13,25 @@ namespace {
 constexpr char kAddressDocs[] = "docs/operations/members.md#change-an-address";
 constexpr char kLostDirectoryDocs[] = "docs/operations/recovery.md#a-lost-data-directory";
 
-// Adds who keeps the node from founding a cluster, if anybody does.
-HealthProblem WithObjectors(HealthProblem problem, const NodeReport& report) {
-  if (report.held_back_by.empty()) return problem;
-  absl::StrAppend(&problem.evidence, " It has heard of a cluster on ", absl::StrJoin(report.held_back_by, ", "), ".");
+// Adds who vetoes the bootstrap of the node, if anybody does.
+HealthProblem WithVetoes(HealthProblem problem, const NodeReport& report) {
+  if (report.bootstrap_blocked_by.empty()) return problem;
+  absl::StrAppend(&problem.evidence, " It has heard of a cluster on ", absl::StrJoin(report.bootstrap_blocked_by, ", "),
+                  ".");
   absl::StrAppend(&problem.action, " If that cluster is gone for good, restart ", report.id, ".");
   return problem;
 }
 
-std::optional<HealthProblem> CheckHeldBack(const NodeReport& report) {
-  if (report.held_back_by.empty()) return std::nullopt;
-  return WithObjectors({.kind = "held_back",
-                        .node = report.id,
-                        .title = report.id + " waits for an existing cluster",
-                        .evidence = report.id + " is empty, and does not help to found a cluster.",
-                        .action = "To join the existing one, add the node with `member add`, or start it with `-join`. "
-                                  "If it is a member already, it needs a leader that reaches its gRPC port.",
-                        .docs = "docs/operations/members.md#a-node-that-is-held-back"},
-                       report);
+std::optional<HealthProblem> CheckBootstrapBlocked(const NodeReport& report) {
+  if (report.bootstrap_blocked_by.empty()) return std::nullopt;
+  return WithVetoes({.kind = "bootstrap_blocked",
+                     .node = report.id,
+                     .title = report.id + " waits for an existing cluster",
+                     .evidence = report.id + " is empty, and may not bootstrap a new cluster.",
+                     .action = "To join the existing one, add the node with `member add`, or start it with `-join`. "
+                               "If it is a member already, it needs a leader that reaches its gRPC port.",
+                     .docs = "docs/operations/members.md#bootstrap-is-blocked"},
+                    report);
 }
 
 }  // namespace
@@ -50,7 +51,8 @@ MemberProblems::MemberProblems(const ClusterObservation& seen, const Reports& re
 // Flags are often outdated, so those of a node count only for its own addresses.
 std::optional<Member> MemberProblems::BetterAddressesOf(const NodeId& id) const {
   if (!reports_.contains(id)) return std::nullopt;
-  Member own = id == seen_.self && seen_.advisor.given.contains(id) ? seen_.advisor.given.at(id) : Member{};
+  Member own =
+      id == seen_.self && seen_.remedy_formatter.given.contains(id) ? seen_.remedy_formatter.given.at(id) : Member{};
   own.peer_address = reports_.at(id)->grpc;
   const std::map<NodeId, Member> better = DifferingAddresses(stored_, {{id, own}});
   if (leader_id_.empty() || !better.contains(id)) return std::nullopt;
@@ -61,14 +63,14 @@ std::optional<Member> MemberProblems::BetterAddressesOf(const NodeId& id) const 
 
 std::string MemberProblems::CommandToReplace(const NodeId& id, const Member& addresses) const {
   // An empty node knows the others only from its flags.
-  if (id != seen_.self && !reports_.at(seen_.self)->held_back_by.empty()) return {};
+  if (id != seen_.self && !reports_.at(seen_.self)->bootstrap_blocked_by.empty()) return {};
   // Followers cannot forward a request to a leader whose address is wrong, and an empty node knows no leader.
   std::map<NodeId, Member> to_ask = stored_.nodes;
   if (id == leader_id_) to_ask = {{id, addresses}};
   for (const auto& [node, report] : reports_) {
     if (report->lost_directory) to_ask.erase(node);
   }
-  return seen_.advisor.CommandFor(ReplaceByItself(stored_, id, addresses), to_ask);
+  return seen_.remedy_formatter.CommandFor(ReplaceByItself(stored_, id, addresses), to_ask);
 }
 
 std::optional<HealthProblem> MemberProblems::ExplainSilence(const NodeId& id) const {
@@ -89,10 +91,10 @@ std::optional<HealthProblem> MemberProblems::ExplainSilence(const NodeId& id) co
       problem.docs = kLostDirectoryDocs;
       problem.command = CommandToReplace(id, stored);
     }
-    return WithObjectors(std::move(problem), *reports_.at(id));
+    return WithVetoes(std::move(problem), *reports_.at(id));
   }
   const std::optional<Member> better = BetterAddressesOf(id);
-  if (!better || better->peer_address == stored.peer_address) return CheckHeldBack(*reports_.at(id));
+  if (!better || better->peer_address == stored.peer_address) return CheckBootstrapBlocked(*reports_.at(id));
   return HealthProblem{
       .kind = "address_wrong",
       .node = id,
@@ -120,7 +122,7 @@ void MemberProblems::NameAddresses(HealthProblem& problem) const {
   const Member& stored = stored_.nodes.at(id);
   const std::string& failing = grpc_fails ? stored.peer_address : stored.client_address;
   if (!failing.empty()) absl::StrAppend(&problem.action, " The stored address of ", id, " is ", failing, ".");
-  if (const auto given = DifferingAddresses(stored_, seen_.advisor.given); given.contains(id)) {
+  if (const auto given = DifferingAddresses(stored_, seen_.remedy_formatter.given); given.contains(id)) {
     const std::string& other = grpc_fails ? given.at(id).peer_address : given.at(id).client_address;
     if (other != failing)
       absl::StrAppend(&problem.action, " The flags of ", seen_.self, ", which may be outdated, name ", other, "; see ",

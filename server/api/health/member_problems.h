@@ -1,5 +1,5 @@
 // The part of the health assessment that tells a lost directory and a wrong stored address from a broken network, and
-// chooses the command that cures them. Silence alone yields no command, because it may be a partition.
+// chooses the command that solves them. Silence alone yields no command, because it may be a partition.
 #pragma once
 
 #include <map>

@@ -82,7 +82,7 @@ std::string ToJson(const NodeReport& report) {
                {"resident_memory_bytes", report.process.resident_bytes},
                {"usable_memory_bytes", report.process.usable_bytes},
                {"lost_directory", report.lost_directory},
-               {"held_back_by", report.held_back_by},
+               {"bootstrap_blocked_by", report.bootstrap_blocked_by},
                {"second_cluster", report.second_cluster},
                {"grpc", report.grpc},
                {"peers", JsonArray(report.peers, PeerReportJson)}});
@@ -125,7 +125,7 @@ absl::StatusOr<NodeReport> ParseNodeReport(const std::string& json) {
                     .process = {number("open_descriptors"), number("descriptor_limit"), number("resident_memory_bytes"),
                                 number("usable_memory_bytes")},
                     .lost_directory = object.Get<bool>("lost_directory"),
-                    .held_back_by = object.Get<std::vector<std::string>>("held_back_by", {}),
+                    .bootstrap_blocked_by = object.Get<std::vector<std::string>>("bootstrap_blocked_by", {}),
                     .second_cluster = object.Get<bool>("second_cluster"),
                     .grpc = text("grpc")};
   for (const JsonObject& one : object.Get<std::vector<JsonObject>>("certificates")) {

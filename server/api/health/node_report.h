@@ -136,9 +136,9 @@ struct NodeReport {
   bool memory_rejects_writes = false;
   FilesReport files = {};
   ProcessReport process = {};
-  bool lost_directory = false;            // see NodeStatus
-  std::vector<NodeId> held_back_by = {};  // see NodeStatus
-  bool second_cluster = false;            // see NodeStatus
+  bool lost_directory = false;                    // see NodeStatus
+  std::vector<NodeId> bootstrap_blocked_by = {};  // see NodeStatus
+  bool second_cluster = false;                    // see NodeStatus
   // The gRPC address at which a peer has last reached this process. Before that, the address from its flags.
   std::string grpc = {};
 

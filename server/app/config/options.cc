@@ -19,7 +19,7 @@
 #include "raft/storage/node_id.h"
 #include "server/api/access/allowed_hosts.h"
 #include "server/api/access/tokens.h"
-#include "server/api/cluster/advisor.h"
+#include "server/api/cluster/remedy_formatter.h"
 #include "server/app/config/local_address.h"
 
 namespace raftly {

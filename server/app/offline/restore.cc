@@ -1,7 +1,7 @@
 #include "server/app/offline/restore.h"
 
 #include "absl/strings/str_cat.h"
-#include "raft/membership/cure.h"
+#include "raft/membership/remedy.h"
 #include "server/app/offline/addresses.h"
 #include "server/kv/store/idempotency_table.h"
 #include "server/kv/store/kv_store.h"
@@ -26,11 +26,11 @@ absl::Status CheckNoReceipt(FileSystem& files, const Options& options) {
   if (!files.Read(receipt).ok()) return absl::OkStatus();
   absl::Status marked = offline::MarkRestored(files, options.data_dir, options.restore);
   if (!marked.ok()) return marked;
-  return WithCure(absl::FailedPreconditionError(absl::StrCat(
-                      options.data_dir, ": contains no data, but this node has restored the backup before. ",
-                      "To restore the backup again, delete ", receipt, " and ", marker,
-                      ". If the cluster still runs, replace this member and use -join")),
-                  {Cure::Kind::kRejoin});
+  return WithRemedy(absl::FailedPreconditionError(absl::StrCat(
+                        options.data_dir, ": contains no data, but this node has restored the backup before. ",
+                        "To restore the backup again, delete ", receipt, " and ", marker,
+                        ". If the cluster still runs, replace this member and use -join")),
+                    {Remedy::Kind::kRejoin});
 }
 
 absl::Status ConfirmAlone(const RecoverDependencies& dependencies, const offline::Plan& plan, size_t keys) {
@@ -88,11 +88,11 @@ absl::Status CheckMayStart(FileSystem& files, const Options& options) {
   if (!paths.ok() || !paths->empty() || options.join) return paths.status();
   if (!options.cluster_exists && !files.Read(offline::RestoredPath(directory)).ok()) return absl::OkStatus();
   // The volume may not be mounted yet, so a later start can succeed.
-  return WithCure(absl::UnavailableError(absl::StrCat(
-                      directory, ": contains no data, although the cluster exists. ",
-                      "To create or restore a cluster, use an empty directory and -initial-cluster-state=new. ",
-                      "If the data is lost, replace this member and use -join")),
-                  {Cure::Kind::kRejoin});
+  return WithRemedy(absl::UnavailableError(absl::StrCat(
+                        directory, ": contains no data, although the cluster exists. ",
+                        "To create or restore a cluster, use an empty directory and -initial-cluster-state=new. ",
+                        "If the data is lost, replace this member and use -join")),
+                    {Remedy::Kind::kRejoin});
 }
 
 }  // namespace raftly

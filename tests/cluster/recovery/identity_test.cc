@@ -126,7 +126,7 @@ TEST(IdentityOfCluster, PeerAddressOfAnotherClusterDisturbsNeitherCluster) {
   EXPECT_TRUE(ours.process(3).running());
   EXPECT_EQ(ours.Get(3, "k").Field("value"), "ours");
   EXPECT_EQ(ours.Status(3).Field("term"), term);
-  // To node1, this looks like a member of the cluster that it should join. It founds none until the flag is corrected.
+  // To node1, this looks like a member of the cluster that it should join. It waits until the flag is corrected.
   EXPECT_TRUE(Eventually([&] { return theirs.ErrorOutput(1).find("cluster_on=node3") != std::string::npos; }));
   theirs.Kill(1);
   theirs.Start(1);

@@ -15,7 +15,7 @@ namespace {
 using ::testing::HasSubstr;
 using ::testing::SizeIs;
 
-class Remedy : public ::testing::Test {
+class RemedyTest : public ::testing::Test {
  protected:
   // Starts a node, expects that it exits with an error, and returns what it printed.
   static std::string PrintedBy(TestCluster& cluster, int node) {
@@ -74,7 +74,7 @@ void LoseLog(const TestCluster& cluster, int node) {
   std::filesystem::remove(cluster.DataDirectory(node) + "/raft.end");
 }
 
-TEST_F(Remedy, PrintedCommandsReplaceMemberWhileMajorityRuns) {
+TEST_F(RemedyTest, PrintedCommandsReplaceMemberWhileMajorityRuns) {
   TestCluster cluster(3);
   cluster.StartAll();
   ASSERT_TRUE(cluster.WaitForLeader());
@@ -104,7 +104,7 @@ TEST_F(Remedy, PrintedCommandsReplaceMemberWhileMajorityRuns) {
   }
 }
 
-TEST_F(Remedy, MemberStartedWithoutPeersAndJoinIsOfferedReplacement) {
+TEST_F(RemedyTest, MemberStartedWithoutPeersAndJoinIsOfferedReplacement) {
   TestCluster cluster(3);
   cluster.StartAll();
   ASSERT_TRUE(cluster.WaitForLeader());
@@ -124,7 +124,7 @@ TEST_F(Remedy, MemberStartedWithoutPeersAndJoinIsOfferedReplacement) {
   EXPECT_TRUE(Eventually([&] { return cluster.Get(3, "k").Field("value") == "last value"; }));
 }
 
-TEST_F(Remedy, NoPrintedCommandFoundsACluster) {
+TEST_F(RemedyTest, NoPrintedCommandBootstrapsACluster) {
   TestCluster cluster(1);
   cluster.Start(1);
   ASSERT_TRUE(cluster.WaitForLeader());

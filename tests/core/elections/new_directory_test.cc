@@ -146,22 +146,22 @@ TEST_F(DeposedLeaderAndNewDirectory, TheLeaderStepsDown) {
   EXPECT_NE(cluster["a"].core().role(), Role::kLeader);
 }
 
-TEST(FoundingRight, WithoutItAnEmptyNodeVotesOnlyForACandidateWithALog) {
+TEST(BootstrapRight, WithoutItAnEmptyNodeVotesOnlyForACandidateWithALog) {
   auto a = Follower();
-  a.Step(FoundingRightChanged{false});
+  a.Step(BootstrapRightChanged{false});
   EXPECT_EQ(a.core().next_deadline(), kNever);
   EXPECT_FALSE(std::get<VoteReply>(*a.Ask(VoteRequest{.term = {2}, .candidate = "b"})).granted);
   EXPECT_TRUE(std::get<VoteReply>(*a.Ask(VoteRequest{.term = {2}, .candidate = "c", .last_log = {{1}, {1}}})).granted);
 }
 
-TEST(FoundingRight, ItsLossEndsACampaignButKeepsTheTimerOfAFollower) {
+TEST(BootstrapRight, ItsLossEndsACampaignButKeepsTheTimerOfAFollower) {
   auto a = Follower();
   const Time deadline = a.core().next_deadline();
-  a.Step(FoundingRightChanged{false});
-  a.Step(FoundingRightChanged{true});
+  a.Step(BootstrapRightChanged{false});
+  a.Step(BootstrapRightChanged{true});
   EXPECT_EQ(a.core().next_deadline(), deadline);
   a.TimeOut();
-  a.Step(FoundingRightChanged{false});
+  a.Step(BootstrapRightChanged{false});
   EXPECT_EQ(a.core().role(), Role::kFollower);
 }
 

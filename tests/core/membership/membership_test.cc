@@ -254,7 +254,7 @@ TEST(Membership, Sec6_ARemovedLeaderLeadsUntilTheNewConfigurationIsCommittedButD
   a.TakeCalls();
   a.Wait(milliseconds(2000));
   for (const Call& call : a.TakeCalls())
-    EXPECT_TRUE(std::holds_alternative<Inquiry>(call.request)) << "and does not campaign";
+    EXPECT_TRUE(std::holds_alternative<IdentifyRequest>(call.request)) << "and does not campaign";
 }
 
 // ---- Followers ------------------------------------------------------------------------------------------------------
@@ -297,7 +297,7 @@ TEST(Membership, ALearnerDoesNotCampaign) {
   a.Ask(Append({.prev = "1:2", .commit = 2}));
   a.TakeCalls();
   a.Wait(milliseconds(2000));
-  for (const Call& call : a.TakeCalls()) EXPECT_TRUE(std::holds_alternative<Inquiry>(call.request));
+  for (const Call& call : a.TakeCalls()) EXPECT_TRUE(std::holds_alternative<IdentifyRequest>(call.request));
   EXPECT_EQ(a.core().role(), Role::kFollower);
 }
 
@@ -397,7 +397,7 @@ TEST(Membership, ANewDirectoryVotesOnlyAfterTheConfigurationNamesIt) {
   EXPECT_EQ(c.Ask(RequestVote({.term = 2, .candidate = "a", .last = "1:9"})), Denied(1));
   c.Ask(Append({.prev = "1:4", .entries = "1:5=abc/ab 1:6=abc", .commit = 6}));
   c.Wait(milliseconds(2000));
-  for (const Call& call : c.TakeCalls()) EXPECT_TRUE(std::holds_alternative<Inquiry>(call.request));
+  for (const Call& call : c.TakeCalls()) EXPECT_TRUE(std::holds_alternative<IdentifyRequest>(call.request));
   c.Step(VotingRightChanged{true});
   c.FinishWrites();
   EXPECT_EQ(c.Ask(RequestVote({.term = 2, .candidate = "a", .last = "1:9"})), Granted(2));

@@ -53,7 +53,7 @@ TEST(Removal, IsReportedOnlyOnceItIsCommitted) {
   for (const bool committed : {false, true}) {
     auto a = FollowerWithMembers("ab", committed);
     const VoteRequest pre_vote{.term = {2}, .candidate = "c", .pre_vote = true};
-    for (const Request& request : {Request(Inquiry{.from = "c"}), Request(pre_vote)}) {
+    for (const Request& request : {Request(IdentifyRequest{.from = "c"}), Request(pre_vote)}) {
       const auto reply = a.Ask(request);
       EXPECT_EQ(std::get<VoteReply>(reply.value()).excluded_at, Index{committed ? 3u : 0u});
     }

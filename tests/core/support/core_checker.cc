@@ -142,9 +142,9 @@ void CoreChecker::CheckAnswer(const Answer& answer) {
   Require(!asked.empty(), "answered an unknown request, or answered twice");
   if (asked.empty() || !answer.reply) return;
   const Request& request = asked.mapped();
-  if (std::holds_alternative<Inquiry>(request)) {
+  if (std::holds_alternative<IdentifyRequest>(request)) {
     const auto* reply = std::get_if<VoteReply>(&*answer.reply);
-    return Require(reply != nullptr && !reply->granted, "an inquiry must get a VoteReply without a vote");
+    return Require(reply != nullptr && !reply->granted, "Identify must get a VoteReply without a vote");
   }
   const auto* vote = std::get_if<VoteRequest>(&request);
   Require((vote != nullptr) == std::holds_alternative<VoteReply>(*answer.reply), "the reply does not fit the request");

@@ -153,7 +153,7 @@ Request MessageFuzzer::AnyVote() {
   VoteRequest request{.term = term, .candidate = AnySender(), .last_log = AnyPosition(), .pre_vote = Chance(400)};
   request.leadership_transfer = Chance(200);
   if (Chance(700)) request.last_log = std::max(request.last_log, core().log().last());
-  if (Chance(50)) return Inquiry{.from = request.candidate};
+  if (Chance(50)) return IdentifyRequest{.from = request.candidate};
   return request;
 }
 

@@ -65,7 +65,7 @@ TEST_F(MembershipDriverTest, OnlyALeaderThatIsCurrentProposesTheClusterIdAndOnly
 
 TEST_F(MembershipDriverTest, AFailedStepIsRepeatedAfterOneHeartbeat) {
   driver_.OnDelivered(a_.core().term());
-  a_.members.SetPeerInfo("b", {.incarnation = NextIncarnation(DirectoryOf(2), 1), .version = "", .start = 1});
+  a_.members.SetPeerInfo("b", {.incarnation = NextIncarnation(DirectoryOf(2), 1), .version = "", .run_id = 1});
   const Time soon = a_.now() + a_.core().timings().heartbeat;
   ASSERT_TRUE(driver_.NextStep(a_.core(), a_.now()));
   EXPECT_FALSE(driver_.NextStep(a_.core(), soon));

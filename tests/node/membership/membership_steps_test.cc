@@ -208,7 +208,7 @@ TEST(Members, AnOversizedConfigurationIsRejected) {
 TEST(Members, AreDecodedAsTheyWereEncoded) {
   Members members = *ReplaceMember(Abc(), "c", "d", At("d"));
   members.joining["e"] = At("e");
-  members.nodes["a"] = {.start = 1, .restarted_at = {2}, .held = {{3}, {4}}};
+  members.nodes["a"] = {.run_id = 1, .restarted_at = {2}, .held = {{3}, {4}}};
   EXPECT_EQ(DecodeMembers(EncodeMembers(members)), members);
 }
 

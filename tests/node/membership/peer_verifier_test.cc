@@ -15,7 +15,7 @@ class PeerVerifierTest : public ::testing::Test {
   using Kind = PeerVerifier::Verdict::Kind;
 
   static MessageHeader FromB() {
-    return {.to = "a", .incarnation = DirectoryOf(2), .to_incarnation = DirectoryOf(1), .start = StartOf(2)};
+    return {.to = "a", .incarnation = DirectoryOf(2), .to_incarnation = DirectoryOf(1), .run_id = RunIdOf(2)};
   }
   static Request Vote(const NodeId& from, const MessageHeader& header) {
     return VoteRequest{.term = {2}, .candidate = from, .header = header};
@@ -51,23 +51,23 @@ TEST_F(PeerVerifierTest, OnlyAMemberCanProveThatWeAreAnOldCopy) {
   EXPECT_EQ(Check(Vote("z", header)), Kind::kNonMember);
 }
 
-TEST_F(PeerVerifierTest, OnlyAMemberLearnsWhoWeAre) {
-  EXPECT_EQ(Check(Inquiry{"b", {.wants_peer_info = true}}), Kind::kAsksWhoWeAre);
-  EXPECT_EQ(Check(Inquiry{"z", {.wants_peer_info = true}}), Kind::kNonMember);
+TEST_F(PeerVerifierTest, OnlyAMemberGetsPeerInfo) {
+  EXPECT_EQ(Check(IdentifyRequest{"b", {.wants_peer_info = true}}), Kind::kWantsPeerInfo);
+  EXPECT_EQ(Check(IdentifyRequest{"z", {.wants_peer_info = true}}), Kind::kNonMember);
 }
 
 TEST_F(PeerVerifierTest, AnUnknownProcessIsACloneIfAnotherOneAnswersAtItsAddress) {
   MessageHeader header = FromB();
-  header.start = 999;
+  header.run_id = 999;
   const Request request = Vote("b", header);
   EXPECT_EQ(Check(request), Kind::kMayBeClone);
-  EXPECT_TRUE(verifier_.IsClone(request, PeerInfo{DirectoryOf(2), "", StartOf(2)}, a_.core(), a_.now()));
+  EXPECT_TRUE(verifier_.IsClone(request, PeerInfo{DirectoryOf(2), "", RunIdOf(2)}, a_.core(), a_.now()));
   EXPECT_EQ(Check(request), Kind::kMayBeClone);
 }
 
 TEST_F(PeerVerifierTest, ARestartedMemberPassesForAWhileAfterItsCheck) {
   MessageHeader header = FromB();
-  header.start = 999;
+  header.run_id = 999;
   const Request request = Vote("b", header);
   EXPECT_FALSE(verifier_.IsClone(request, PeerInfo{DirectoryOf(2), "", 999}, a_.core(), a_.now()));
   EXPECT_EQ(Check(request), Kind::kMember);
@@ -80,7 +80,7 @@ TEST_F(PeerVerifierTest, AdmissionKeysGoOnlyToMembersAndNeverWithTheQuestionAbou
   };
   EXPECT_THAT(keys("b", Vote("a", {})), ::testing::ElementsAre("key"));
   EXPECT_THAT(keys("z", Vote("a", {})), ::testing::IsEmpty());
-  EXPECT_THAT(keys("b", Inquiry{.from = "a"}), ::testing::IsEmpty());
+  EXPECT_THAT(keys("b", IdentifyRequest{.from = "a"}), ::testing::IsEmpty());
 }
 
 }  // namespace

@@ -15,11 +15,11 @@ NodeConfig EmptyNodeWith(std::vector<NodeId> peers) {
           .fresh_ids = {.cluster_id = UniqueId(2, 2)}};
 }
 
-Inquiry CallOfTheFirstCluster() {
+IdentifyRequest CallOfTheFirstCluster() {
   return {.from = "b", .header = {.cluster_id = UniqueId(1, 1), .to = "a", .to_incarnation = UniqueId(3, 3)}};
 }
 
-TEST(SecondCluster, FounderRefusesClientsLongAfterTheLastCall) {
+TEST(SecondCluster, RefusesClientsLongAfterTheLastCall) {
   FaultyFiles files;
   ScriptedNode a(EmptyNodeWith({}), files);
   ASSERT_TRUE(a.node.Start().ok());
@@ -28,6 +28,18 @@ TEST(SecondCluster, FounderRefusesClientsLongAfterTheLastCall) {
   a.transport.Deliver(CallOfTheFirstCluster());
   a.loop.Advance(1h);
   EXPECT_FALSE(a.node.CheckServesClients().ok());
+}
+
+TEST(SecondCluster, NodeThatWasToldThatItsClusterExistsKeepsServing) {
+  FaultyFiles files;
+  NodeConfig config = EmptyNodeWith({});
+  config.cluster_exists = true;
+  ScriptedNode a(std::move(config), files);
+  ASSERT_TRUE(a.node.Start().ok());
+  a.loop.Advance(1s);
+  a.transport.Deliver(CallOfTheFirstCluster());
+  a.loop.Advance(1s);
+  EXPECT_TRUE(a.node.CheckServesClients().ok());
 }
 
 TEST(SecondCluster, EmptyNodeGivesUpItsVoteUntilItRestarts) {
@@ -55,13 +67,13 @@ TEST(SecondCluster, FailedFirstCallsDoNotCountAsAnswers) {
   ScriptedNode a(EmptyNodeWith({"b", "c"}), files);
   const Time resolved_at = a.loop.Now() + 700ms;
   a.transport.peers = [&](const Request& request, ReplyFn reply) {
-    EXPECT_TRUE(std::holds_alternative<Inquiry>(request));
+    EXPECT_TRUE(std::holds_alternative<IdentifyRequest>(request));
     if (a.loop.Now() < resolved_at) return reply(absl::UnavailableError("its address is being looked up"));
     reply(Reply(VoteReply{.has_cluster = true}));
   };
   ASSERT_TRUE(a.node.Start().ok());
   a.loop.Advance(10s);
-  EXPECT_EQ(a.node.status().held_back_by, (std::vector<NodeId>{"b", "c"}));
+  EXPECT_EQ(a.node.status().bootstrap_blocked_by, (std::vector<NodeId>{"b", "c"}));
   EXPECT_TRUE(a.node.status().may_vote) << "nobody has refused it";
 }
 
@@ -75,13 +87,13 @@ TEST(SecondCluster, EmptyNodeThatKnowsALeaderDoesNotAskToBeAdded) {
   for (int i = 0; i < 200; ++i) {
     a.transport.Deliver(heartbeat);
     a.loop.Advance(50ms);
-    ASSERT_TRUE(a.node.status().held_back_by.empty());
+    ASSERT_TRUE(a.node.status().bootstrap_blocked_by.empty());
   }
   a.loop.Advance(10s);
-  EXPECT_FALSE(a.node.status().held_back_by.empty()) << "the leader has gone";
+  EXPECT_FALSE(a.node.status().bootstrap_blocked_by.empty()) << "the leader has gone";
 }
 
-TEST(SecondCluster, LoneFounderObjectsToACandidateEvenBeforeItsElection) {
+TEST(SecondCluster, SoleInitialMemberVetoesACandidateEvenBeforeItsElection) {
   FaultyFiles files;
   ScriptedNode a(EmptyNodeWith({}), files);
   ASSERT_TRUE(a.node.Start().ok());

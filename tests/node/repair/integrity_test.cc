@@ -11,10 +11,10 @@ using namespace std::chrono_literals;
 
 class IntegrityTest : public ::testing::Test {
  protected:
-  using Kind = Integrity::Remedy::Kind;
+  using Kind = Integrity::Action::Kind;
   using Place = Corruption::Place;
 
-  Integrity::Remedy Found(Corruption found, Duration later = {}) {
+  Integrity::Action Found(Corruption found, Duration later = {}) {
     found.why = absl::DataLossError("a bad sector");
     return integrity_.OnCorruption(found, a_.core(), a_.now() + later);
   }
@@ -32,10 +32,10 @@ TEST_F(IntegrityTest, ACorruptStateIsReportedOnceUntilItIsReplaced) {
 }
 
 TEST_F(IntegrityTest, ACorruptSegmentIsDeletedOnceASnapshotCoversIt) {
-  const Integrity::Remedy remedy = Found({.place = Place::kLog, .through = {2}});
-  EXPECT_EQ(remedy.kind, Kind::kTakeSnapshot);
-  EXPECT_EQ(remedy.snapshot, Index{2});
-  EXPECT_FALSE(remedy.transfer_leadership);
+  const Integrity::Action action = Found({.place = Place::kLog, .through = {2}});
+  EXPECT_EQ(action.kind, Kind::kTakeSnapshot);
+  EXPECT_EQ(action.snapshot, Index{2});
+  EXPECT_FALSE(action.transfer_leadership);
   EXPECT_EQ(Found({.place = Place::kLog, .through = {2}}).kind, Kind::kAlreadyKnown);
   EXPECT_EQ(integrity_.TakeSegmentsCoveredBy(Index{1}), std::nullopt);
   EXPECT_EQ(integrity_.TakeSegmentsCoveredBy(Index{3}), Index{2});

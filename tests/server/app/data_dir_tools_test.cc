@@ -25,7 +25,7 @@ TEST(RemedyCommand, KeepsEmptyValuesAndValuesNamedLikeFlags) {
   options.grpc.port = 7001;
   options.http_peers[options.id] = options.http;
   options.flags = {{"id", "join"}, {"peers", ""}, {"http-peers", "join=:8001"}, {"allowed-hosts", ""}};
-  EXPECT_THAT(RemedyFor(absl::DataLossError("damaged"), options),
+  EXPECT_THAT(DescribeRemedy(absl::DataLossError("damaged"), options),
               HasSubstr("  raftly-server -id=join -allowed-hosts='' -initial-cluster-state=existing -join"));
 }
 
@@ -34,7 +34,7 @@ TEST(RemedyCommand, OmitsClusterFlagsOfFileAndEnvironment) {
                             .read_file = [](const std::string&) { return "id = a\npeers = b=:3"; }};
   const auto options = ParseOptions({"-grpc-addr=:1", "-http-addr=:2"}, {}, sources);
   ASSERT_TRUE(options.ok()) << options.status();
-  EXPECT_THAT(RemedyFor(absl::DataLossError("damaged"), *options),
+  EXPECT_THAT(DescribeRemedy(absl::DataLossError("damaged"), *options),
               HasSubstr("  env -u RAFTLY_CONFIG -u RAFTLY_HTTP_PEERS raftly-server -id=a -grpc-addr=:1 -http-addr=:2 "
                         "-initial-cluster-state=existing -join"));
 }

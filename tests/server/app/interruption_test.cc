@@ -291,8 +291,8 @@ class OfflineInterruption : public Interruption,
       const bool is_refused = has_run && kind_ && call_ == OfflineCall::kRestore;
       ASSERT_EQ(Call(call_).code(), is_refused ? absl::StatusCode::kAlreadyExists : absl::StatusCode::kOk);
       files_.Crash(random_, 64);
-      ASSERT_EQ(ExpectUnchangedOrBlockedOrDone(), founds_cluster_);
-      if (founds_cluster_) {
+      ASSERT_EQ(ExpectUnchangedOrBlockedOrDone(), bootstraps_cluster_);
+      if (bootstraps_cluster_) {
         ExpectNewCluster(items);
       } else {
         EXPECT_EQ(WithNewAddresses("b", {"b:1"}, *ReadAddressChanges(files_, "d")).peer_address,
@@ -303,7 +303,7 @@ class OfflineInterruption : public Interruption,
 
   const std::optional<test::Kind> kind_ = std::get<0>(GetParam());
   const OfflineCall call_ = std::get<1>(GetParam());
-  const bool founds_cluster_ = call_ == OfflineCall::kRestore || call_ == OfflineCall::kContinueAlone;
+  const bool bootstraps_cluster_ = call_ == OfflineCall::kRestore || call_ == OfflineCall::kContinueAlone;
   test::Probe probe_;
   std::string result_of_retry_;
   std::map<std::string, std::string> before_;
@@ -325,7 +325,7 @@ INSTANTIATE_TEST_SUITE_P(, OfflineInterruption,
 
 TEST_P(OfflineInterruption, RepeatedCallFinishesAndNeverUndoesLaterWrites) {
   const int steps = AtEveryStep([&] { Prepare(); }, [&] { Call(call_).IgnoreError(); }, [&] { FinishAndCheck(); });
-  EXPECT_GT(steps, founds_cluster_ ? 10 : 1);
+  EXPECT_GT(steps, bootstraps_cluster_ ? 10 : 1);
 }
 
 TEST_F(Interruption, RestoreOnFullDiskIsRefusedUntilThereIsSpace) {

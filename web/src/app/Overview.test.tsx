@@ -48,7 +48,7 @@ it("claims nothing if the stream is open but the server repeats an old assessmen
   expect(value("health")).toBe("✓ Healthy");
 });
 
-it.each(["HTTPS", "plain HTTP"])("shows the command that cures a problem, and copies it over %s", async (origin) => {
+it.each(["HTTPS", "plain HTTP"])("shows the command that solves a problem, and copies it over %s", async (origin) => {
   const command = "raftly-client node1:8000 member replace node3";
   const copied = vi.fn();
   vi.stubGlobal("navigator", origin === "HTTPS" ? { clipboard: { writeText: copied } } : {});

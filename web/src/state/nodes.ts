@@ -23,7 +23,7 @@ export interface NodeView {
 // The kinds of problems that keep a node out of the cluster although the network works, with the node's label.
 export const DISABLING_PROBLEMS: Partial<Record<string, string>> = {
   directory_lost: "Directory lost",
-  held_back: "Held back",
+  bootstrap_blocked: "Bootstrap blocked",
   address_wrong: "Address wrong",
 };
 

@@ -1,5 +1,5 @@
-// The step that cures a problem with members or addresses. The code that finds the problem chooses the step. The server
-// shows it as a shell command, and the library as a call. No cure discards data or founds a cluster.
+// The step that solves a problem with members or addresses. The code that finds the problem chooses it. The server
+// shows it as a shell command, and the library as a call. No remedy discards data or bootstraps a cluster.
 #pragma once
 
 #include <map>
@@ -14,7 +14,7 @@ namespace raftly {
 // Stands for a host that the node cannot know. It is no valid host, so a command that still contains it is refused.
 inline constexpr char kUnknownHost[] = "<host>";
 
-struct Cure {
+struct Remedy {
   enum class Kind {
     kAdd,              // add the one member of `nodes`
     kReplace,          // replace `old` by the one member of `nodes`
@@ -27,19 +27,19 @@ struct Cure {
   bool stays_learner = false;
 };
 
-// The cure for a member that has lost its directory, or whose stored addresses are wrong.
-Cure ReplaceByItself(const Members& members, const NodeId& node, Member addresses);
+// The remedy for a member that has lost its directory, or whose stored addresses are wrong.
+Remedy ReplaceByItself(const Members& members, const NodeId& node, Member addresses);
 
 // Returns those `members` for which the user has `given` other addresses, with these addresses. An empty one was not
 // given.
 std::map<NodeId, Member> DifferingAddresses(const Members& members, const std::map<NodeId, Member>& given);
 
-absl::Status WithCure(absl::Status error, const Cure& cure);
-std::optional<Cure> CureOf(const absl::Status& error);
+absl::Status WithRemedy(absl::Status error, const Remedy& remedy);
+std::optional<Remedy> RemedyOf(const absl::Status& error);
 
-// Returns the calls of the library that carry out the cure.
-std::string AsLibraryCall(const Cure& cure);
-// Appends these calls to the message of `error`, if it has a cure.
+// Returns the calls of the library that carry out the remedy.
+std::string AsLibraryCall(const Remedy& remedy);
+// Appends these calls to the message of `error`, if it has a remedy.
 absl::Status WithLibraryCall(const absl::Status& error);
 
 }  // namespace raftly

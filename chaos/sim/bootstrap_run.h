@@ -1,7 +1,7 @@
 // An operator starts, stops, wipes and adds nodes at random, always with the ordinary list of peers and never with
-// `join`. Meanwhile links are slow or cut. The run checks the rule of raft/membership/founding_rule.h:
+// `join`. Meanwhile links are slow or cut. The run checks the rule of raft/membership/bootstrap_rule.h:
 //
-// - No empty node helps to found a cluster while a member of another one has been able to answer it since its start.
+// - No empty node helps to bootstrap a cluster while a member of another has been able to answer it since its start.
 // - None does so after such a member has spoken to it, until that member has lost its data too.
 // - At the end, the operator wipes one node after the other. Once all are empty, they elect a leader.
 //
@@ -21,15 +21,15 @@
 
 namespace raftly {
 
-struct FoundingResult {
+struct BootstrapResult {
   std::optional<Violation> violation;
   bool ended_early = false;
   uint64_t hash = 0;  // of all events
   std::vector<std::string> trace;
 };
 
-// `tamper` may change each answer to a vote request or an inquiry. Tests use it to see the checks fail.
-FoundingResult RunFounding(sim::AnyApplication& application, uint64_t seed,
-                           const std::function<void(VoteReply&)>& tamper = nullptr);
+// `tamper` may change each answer to a vote request or an IdentifyRequest. Tests use it to see the checks fail.
+BootstrapResult RunBootstrap(sim::AnyApplication& application, uint64_t seed,
+                             const std::function<void(VoteReply&)>& tamper = nullptr);
 
 }  // namespace raftly

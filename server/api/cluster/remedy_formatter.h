@@ -1,20 +1,20 @@
-// Turns a Cure into a shell command that an operator can run as it is.
+// Turns a Remedy into a shell command that an operator can run as it is.
 #pragma once
 
 #include <map>
 #include <string>
 
-#include "raft/membership/cure.h"
+#include "raft/membership/remedy.h"
 
 namespace raftly {
 
 std::string ShellQuoted(const std::string& argument);
 
 // Builds commands from the addresses and security settings in this node's flags.
-struct Advisor {
-  // Returns a call of raftly-client that goes to some of `members`, or of raftly-server -recover. Requires: the cure
+struct RemedyFormatter {
+  // Returns a call of raftly-client that goes to some of `members`, or of raftly-server -recover. Requires: the remedy
   // does not start a node.
-  std::string CommandFor(const Cure& cure, const std::map<NodeId, Member>& members) const;
+  std::string CommandFor(const Remedy& remedy, const std::map<NodeId, Member>& members) const;
 
   std::map<NodeId, Member> given = {};  // the addresses in -peers and -http-peers
   std::string data_dir = {};

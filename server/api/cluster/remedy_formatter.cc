@@ -1,4 +1,4 @@
-#include "server/api/cluster/advisor.h"
+#include "server/api/cluster/remedy_formatter.h"
 
 #include <algorithm>
 #include <vector>
@@ -45,18 +45,21 @@ Words RecoverWords(const std::string& data_dir, const std::map<NodeId, Member>& 
           absl::StrJoin(http_peers, ",")};
 }
 
-Words ClientWords(const Advisor& advisor, const Cure& cure, const std::map<NodeId, Member>& members) {
+Words ClientWords(const RemedyFormatter& remedy_formatter, const Remedy& remedy,
+                  const std::map<NodeId, Member>& members) {
   Words words = {"raftly-client"};
-  if (advisor.https && !advisor.ca_file.empty()) words.insert(words.end(), {"-ca", advisor.ca_file});
-  if (advisor.needs_token) words.insert(words.end(), {"-token-file", "<token-file>"});
-  const bool adds = cure.kind == Cure::Kind::kAdd;
+  if (remedy_formatter.https && !remedy_formatter.ca_file.empty())
+    words.insert(words.end(), {"-ca", remedy_formatter.ca_file});
+  if (remedy_formatter.needs_token) words.insert(words.end(), {"-token-file", "<token-file>"});
+  const bool adds = remedy.kind == Remedy::Kind::kAdd;
   const char* const verb = adds ? "add" : "replace";
-  words.insert(words.end(), {EndpointsOf(members, cure.old, advisor.https ? "https://" : ""), "member", verb});
-  if (adds && cure.stays_learner) words.emplace_back("-learner");
+  words.insert(words.end(),
+               {EndpointsOf(members, remedy.old, remedy_formatter.https ? "https://" : ""), "member", verb});
+  if (adds && remedy.stays_learner) words.emplace_back("-learner");
 
   Words operands;
-  if (!adds) operands.push_back(cure.old);
-  for (const auto& [node, member] : cure.nodes)
+  if (!adds) operands.push_back(remedy.old);
+  for (const auto& [node, member] : remedy.nodes)
     operands.insert(operands.end(), {node, OrPlaceholder(member.peer_address), OrPlaceholder(member.client_address)});
   if (std::ranges::any_of(operands, [](const std::string& word) { return word.starts_with('-'); }))
     words.emplace_back("--");
@@ -72,9 +75,9 @@ std::string ShellQuoted(const std::string& argument) {
   return absl::StrCat("'", absl::StrReplaceAll(argument, {{"'", "'\\''"}}), "'");
 }
 
-std::string Advisor::CommandFor(const Cure& cure, const std::map<NodeId, Member>& members) const {
-  const Words words = cure.kind == Cure::Kind::kChangeAddresses ? RecoverWords(data_dir, cure.nodes)
-                                                                : ClientWords(*this, cure, members);
+std::string RemedyFormatter::CommandFor(const Remedy& remedy, const std::map<NodeId, Member>& members) const {
+  const Words words = remedy.kind == Remedy::Kind::kChangeAddresses ? RecoverWords(data_dir, remedy.nodes)
+                                                                    : ClientWords(*this, remedy, members);
   return absl::StrJoin(words, " ", [](std::string* out, const std::string& word) { *out += ShellQuoted(word); });
 }
 

@@ -1,4 +1,4 @@
-#include "chaos/sim/founding_run.h"
+#include "chaos/sim/bootstrap_run.h"
 
 #include <algorithm>
 #include <map>
@@ -22,20 +22,20 @@ constexpr int kOperatorSteps = 8;
 constexpr Duration kSlowLinkLatency = 450ms;
 // A node needs a moment to handle a message that has arrived.
 constexpr Duration kReactionTime = 20ms;
-constexpr Duration kFoundingTimeout = 20s;
+constexpr Duration kBootstrapTimeout = 20s;
 
-class FoundingRun {
+class BootstrapRun {
  public:
-  FoundingRun(sim::AnyApplication& application, uint64_t seed, std::function<void(VoteReply&)> tamper)
+  BootstrapRun(sim::AnyApplication& application, uint64_t seed, std::function<void(VoteReply&)> tamper)
       : application_(application), tamper_(std::move(tamper)), random_(Mix64(seed ^ 0xf0d1)), scheduler_(Mix64(seed)) {
     for (const NodeId& id : SimCluster::Ids(random_.Chance(700) ? 3 : 5)) hosts_[id].id = id;
   }
-  ~FoundingRun() {
+  ~BootstrapRun() {
     for (auto& [id, host] : hosts_) Stop(host);
     scheduler_.Close();
   }
 
-  FoundingResult Go() {
+  BootstrapResult Go() {
     const bool begins_alone = hosts_.begin()->second.starts_alone = random_.Chance(400);
     for (auto& [id, host] : hosts_) {
       host.slow = random_.Chance(200);
@@ -59,13 +59,13 @@ class FoundingRun {
     Time connected_since;  // kNever while its links are cut
     Time wiped_at;
     bool has_log = false;
-    Time member_since = kNever;  // since when its process has had a cluster id, or has been a lone founder
+    Time member_since = kNever;  // since when its process has had a cluster id, or has been the only initial member
   };
 
   // One run of a node. It watches the node's messages, but judges them by what their senders really are.
   class Process final : public NodeObserver, public Transport {
    public:
-    Process(FoundingRun& run, Host& host, const NodeConfig& config, uint64_t seed)
+    Process(BootstrapRun& run, Host& host, const NodeConfig& config, uint64_t seed)
         : run_(run),
           host_(host),
           loop_(run.scheduler_, kEnvironment, {}, {}),
@@ -87,7 +87,7 @@ class FoundingRun {
    private:
     void OnStep(Time now, const RaftCore& core) override {
       const bool had_log = std::exchange(host_.has_log, bool{core.log().last().index});
-      if (!had_log && core.role() == Role::kLeader) run_.OnFounded(host_);
+      if (!had_log && core.role() == Role::kLeader) run_.OnBootstrapped(host_);
       if (host_.member_since == kNever && (host_.starts_alone || !node_->status().cluster_id.empty()))
         host_.member_since = now;
     }
@@ -95,18 +95,19 @@ class FoundingRun {
     absl::Status Start(Handler handler) override {
       return transport_.Start([this, handler = std::move(handler)](Request&& request, ReplyFn&& reply) {
         if (!HeaderOf(request).cluster_id.empty()) Hear(SenderOf(request));
-        const bool founds = IsFounding(request);
-        handler(std::move(request), [this, founds, reply = std::move(reply)](absl::StatusOr<Reply>&& answer) mutable {
-          if (auto* const vote = answer.ok() ? std::get_if<VoteReply>(&*answer) : nullptr) {
-            if (founds && vote->granted) CheckHelp();
-            if (run_.tamper_) run_.tamper_(*vote);
-          }
-          reply(std::move(answer));
-        });
+        const bool bootstraps = IsBootstrapVote(request);
+        handler(std::move(request),
+                [this, bootstraps, reply = std::move(reply)](absl::StatusOr<Reply>&& answer) mutable {
+                  if (auto* const vote = answer.ok() ? std::get_if<VoteReply>(&*answer) : nullptr) {
+                    if (bootstraps && vote->granted) CheckHelp();
+                    if (run_.tamper_) run_.tamper_(*vote);
+                  }
+                  reply(std::move(answer));
+                });
       });
     }
     void Call(const NodeId& to, Request request, Duration timeout, ReplyFn done) override {
-      if (IsFounding(request)) CheckHelp();
+      if (IsBootstrapVote(request)) CheckHelp();
       transport_.Call(to, std::move(request), timeout,
                       [this, to, sent = loop_.Now(), done = std::move(done)](absl::StatusOr<Reply>&& reply) mutable {
                         if ((reply.ok() || IsPeerRejected(reply.status())) && run_.hosts_.at(to).member_since <= sent)
@@ -117,7 +118,7 @@ class FoundingRun {
     void Stop() override { transport_.Stop(); }
     void OnPeerFailureSuspected(PeerFailureFn) override {}
 
-    static bool IsFounding(const Request& request) {
+    static bool IsBootstrapVote(const Request& request) {
       const auto* vote = std::get_if<VoteRequest>(&request);
       return vote != nullptr && !vote->last_log.index;
     }
@@ -130,13 +131,13 @@ class FoundingRun {
     void CheckHelp() {
       for (const auto& [id, other] : run_.hosts_) {
         if (HasHeard(other) && loop_.Now() > heard_.at(id) + kReactionTime)
-          run_.Fail({.kind = Violation::kFoundsAfterObjection, .node = host_.id, .other = id});
+          run_.Fail({.kind = Violation::kBootstrapsAfterVeto, .node = host_.id, .other = id});
         if (std::max({other.member_since, other.connected_since, host_.connected_since}) < started_at_)
-          run_.Fail({.kind = Violation::kFoundsWithoutAsking, .node = host_.id, .other = id});
+          run_.Fail({.kind = Violation::kBootstrapsWithoutAsking, .node = host_.id, .other = id});
       }
     }
 
-    FoundingRun& run_;
+    BootstrapRun& run_;
     Host& host_;
     SimExecutor loop_;
     const Time started_at_ = loop_.Now();
@@ -177,13 +178,13 @@ class FoundingRun {
     }
     // A node that the old cluster had not recorded yet may have fetched its log again.
     if (CountLogs() > 0) return;
-    for (const Time end = scheduler_.now() + kFoundingTimeout; !scheduler_.stopped(); Wait(100ms)) {
+    for (const Time end = scheduler_.now() + kBootstrapTimeout; !scheduler_.stopped(); Wait(100ms)) {
       const auto votes = [](const auto& one) {
         const NodeStatus status = one.second.process->node().status();
         return status.ready && status.may_vote;
       };
       if (std::ranges::all_of(hosts_, votes)) return;
-      if (scheduler_.now() >= end) Fail({.kind = Violation::kEmptyNodesFoundNothing, .time = kFoundingTimeout});
+      if (scheduler_.now() >= end) Fail({.kind = Violation::kEmptyNodesNeverBootstrap, .time = kBootstrapTimeout});
     }
   }
 
@@ -247,8 +248,8 @@ class FoundingRun {
                   });
   }
 
-  void OnFounded(const Host& leader) {
-    Note(leader, "founds a cluster");
+  void OnBootstrapped(const Host& leader) {
+    Note(leader, "bootstraps a cluster");
     if (CountLogs() == 1 || scheduler_.stopped()) return;
     result_.ended_early = true;
     scheduler_.Stop();
@@ -270,7 +271,7 @@ class FoundingRun {
   sim::AnyApplication& application_;
   const std::function<void(VoteReply&)> tamper_;
   Random random_;  // for the operator
-  FoundingResult result_;
+  BootstrapResult result_;
   SimScheduler scheduler_;
   InMemNetwork network_{[this](const InMemEnvelope& envelope, Task deliver) { Carry(envelope, std::move(deliver)); }};
   std::map<NodeId, Host> hosts_;
@@ -279,9 +280,9 @@ class FoundingRun {
 
 }  // namespace
 
-FoundingResult RunFounding(sim::AnyApplication& application, uint64_t seed,
-                           const std::function<void(VoteReply&)>& tamper) {
-  return FoundingRun(application, seed, tamper).Go();
+BootstrapResult RunBootstrap(sim::AnyApplication& application, uint64_t seed,
+                             const std::function<void(VoteReply&)>& tamper) {
+  return BootstrapRun(application, seed, tamper).Go();
 }
 
 }  // namespace raftly

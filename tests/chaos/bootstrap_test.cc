@@ -1,0 +1,47 @@
+// Tests the bootstrap rule with a random operator, and that the checks of that run can fail.
+#include <gtest/gtest.h>
+
+#include "absl/strings/str_join.h"
+#include "chaos/sim/bootstrap_run.h"
+#include "tests/chaos/tally_application.h"
+
+namespace raftly {
+namespace {
+
+constexpr uint64_t kBootstrapSeeds = 200;
+
+BootstrapResult Bootstrap(uint64_t seed, const std::function<void(VoteReply&)>& tamper = nullptr) {
+  return RunBootstrap(*sim::FactoryOf<test::TallyApplication>()({}), seed, tamper);
+}
+
+bool SomeBootstrapSeedFinds(Violation::Kind kind, const std::function<void(VoteReply&)>& tamper) {
+  for (uint64_t seed = 1; seed <= kBootstrapSeeds; ++seed) {
+    if (const auto violation = Bootstrap(seed, tamper).violation; violation && violation->kind == kind) return true;
+  }
+  return false;
+}
+
+TEST(BootstrapRuns, EmptyNodesKeepTheRule) {
+  uint64_t ended_early = 0;
+  for (uint64_t seed = 1; seed <= kBootstrapSeeds; ++seed) {
+    const BootstrapResult result = Bootstrap(seed);
+    ASSERT_FALSE(result.violation) << "seed " << seed << ": " << ToString(*result.violation) << "\n"
+                                   << absl::StrJoin(result.trace, "\n");
+    ended_early += result.ended_early ? 1 : 0;
+  }
+  EXPECT_LT(ended_early, kBootstrapSeeds / 2);
+}
+
+TEST(BootstrapRuns, FailIfMembersDoNotObject) {
+  const auto never_objects = [](VoteReply& reply) { reply.has_cluster = false; };
+  EXPECT_TRUE(SomeBootstrapSeedFinds(Violation::kBootstrapsAfterVeto, never_objects));
+  EXPECT_TRUE(SomeBootstrapSeedFinds(Violation::kBootstrapsWithoutAsking, never_objects));
+}
+
+TEST(BootstrapRuns, FailIfVetoesNeverEnd) {
+  EXPECT_TRUE(
+      SomeBootstrapSeedFinds(Violation::kEmptyNodesNeverBootstrap, [](VoteReply& reply) { reply.is_empty = false; }));
+}
+
+}  // namespace
+}  // namespace raftly

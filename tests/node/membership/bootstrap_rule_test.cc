@@ -1,0 +1,97 @@
+#include "raft/membership/bootstrap_rule.h"
+
+#include <gmock/gmock.h>
+
+#include "raft/repair/offline.h"
+#include "raft/storage/identity.h"
+
+namespace raftly {
+namespace {
+
+using namespace std::chrono_literals;
+
+class BootstrapRuleTest : public ::testing::Test {
+ protected:
+  void Answers(const NodeId& peer, const VoteReply& reply) {
+    now_ += 1ms;
+    rule_.OnReply(peer, reply, now_, now_);
+  }
+  void Calls(const NodeId& from, const MessageHeader& header) {
+    rule_.OnRequest(IdentifyRequest{from, header}, false, now_);
+  }
+
+  Time now_{};
+  BootstrapRule rule_{"a", {"b", "c"}, now_};
+};
+
+TEST_F(BootstrapRuleTest, WaitsForEveryPeerButNotForever) {
+  Answers("b", {.is_empty = true});
+  EXPECT_FALSE(rule_.MayBootstrap(now_));
+  EXPECT_TRUE(rule_.MayBootstrap(rule_.NextDeadline(now_)));
+  Answers("c", {.is_empty = true});
+  EXPECT_TRUE(rule_.MayBootstrap(now_));
+}
+
+TEST_F(BootstrapRuleTest, RefusalSuspendsTheVoteUntilAllVetoesEnd) {
+  Answers("b", {.has_cluster = true, .refusal = "no member"});
+  Answers("b", {.has_cluster = true});  // the node was added
+  Answers("c", {.has_cluster = true});
+  Answers("b", {.is_empty = true});
+  EXPECT_TRUE(rule_.vote_suspended());
+  EXPECT_THAT(rule_.BlockedBy(now_ + 1h), ::testing::ElementsAre("c"));
+  Answers("c", {.is_empty = true});
+  EXPECT_TRUE(rule_.MayBootstrap(now_) && !rule_.vote_suspended());
+}
+
+TEST_F(BootstrapRuleTest, LateInitialMemberKeepsItsVoteAndIsNotReportedAtOnce) {
+  Answers("b", {.has_cluster = true});
+  EXPECT_FALSE(rule_.vote_suspended());
+  EXPECT_THAT(rule_.BlockedBy(now_), ::testing::IsEmpty());
+}
+
+TEST_F(BootstrapRuleTest, OvertakenAnswerDoesNotEndAVeto) {
+  Answers("b", {.has_cluster = true});
+  rule_.OnReply("b", {.is_empty = true}, /*asked_at=*/now_ - 1ms, now_ + 1ms);
+  EXPECT_FALSE(rule_.MayBootstrap(now_ + 1h));
+}
+
+TEST_F(BootstrapRuleTest, UnlistedNodeObjectsOnlyToItsAddresseeAndUntilItIsWiped) {
+  now_ += 1h;
+  Calls("z", {.cluster_id = "old", .to = "b", .incarnation = UniqueId(1, 1)});
+  EXPECT_TRUE(rule_.MayBootstrap(now_));
+  Calls("z", {.cluster_id = "old", .to = "a", .incarnation = UniqueId(1, 1)});
+  Calls("z", {.to = "a", .incarnation = UniqueId(1, 1)});
+  EXPECT_FALSE(rule_.MayBootstrap(now_));
+  Calls("z", {.to = "a", .incarnation = UniqueId(2, 2)});
+  EXPECT_TRUE(rule_.MayBootstrap(now_));
+}
+
+// A request of the first cluster reaches its only initial member, which has lost its directory.
+struct WipedNode {
+  bool Refuses() const { return ShowsSecondCluster(header, own, members, last); }
+
+  MessageHeader header{.cluster_id = "first", .to = "a", .incarnation = "peer", .to_incarnation = "old"};
+  Identity own{.cluster_id = "second", .node_id = "a", .incarnation = "new"};
+  Members members{.configuration = {}, .nodes = {{"a", {}}}};
+  Index last{3};
+};
+
+TEST(SplitBrain, IsShownByARequestOfTheFirstCluster) { EXPECT_TRUE(WipedNode().Refuses()); }
+
+TEST(SplitBrain, IsNotShownByOtherRequests) {
+  const auto refuses_after = [](auto change) {
+    WipedNode node;
+    change(node);
+    return node.Refuses();
+  };
+  EXPECT_FALSE(
+      refuses_after([](WipedNode& it) { it.last = IndexAfterRestore(Index{3}, /*wall_clock_ms=*/1'800'000'000'000); }));
+  EXPECT_FALSE(refuses_after([](WipedNode& it) { it.members.nodes["b"]; }));
+  EXPECT_FALSE(refuses_after([](WipedNode& it) { it.header.to = "b"; }));
+  EXPECT_FALSE(refuses_after([](WipedNode& it) { it.header.cluster_id = "second"; }));
+  EXPECT_FALSE(refuses_after([](WipedNode& it) { it.header.to_incarnation = "new"; }));
+  EXPECT_FALSE(refuses_after([](WipedNode& it) { it.header.to_incarnation = ""; }));
+}
+
+}  // namespace
+}  // namespace raftly
