@@ -239,6 +239,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   // Peers.
   void Handle(PeerRequest& item);
   void Handle(PeerReply& item);
+  void AddIdentity(Reply& reply, const IncomingCalls::Caller& caller) const;
   void OnMisdirected(const NodeId& from, const MessageHeader& header, const absl::Status& error);
   void LearnFromReply(const NodeId& peer, const Reply& reply);
   void BeginIncarnationAfter(const std::string& known, const std::string& evidence);
@@ -246,9 +247,9 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   void CheckForClone(PeerRequest item);
   void StopIfClone(const NodeId& peer, const Reply& reply);
   void AskForPeerInfo(const NodeId& peer, absl::AnyInvocable<void(std::optional<PeerInfo>)> done);
-  void ProbePeerIdentity(const NodeId& peer);
-  void OnProbeDone(const NodeId& peer, Time asked_at, absl::StatusOr<Reply> reply);
-  void ProbeLeader();
+  void CheckAddressOf(const NodeId& peer);
+  void OnAddressChecked(const NodeId& peer, Time asked_at, absl::StatusOr<Reply> reply);
+  void CheckAddressOfLeader();
   void OnRejectedByPeer(const NodeId& peer, const absl::Status& why);
   PeerInfo OwnPeerInfo() const { return {identity_.incarnation(), config_.version, identity_.run_id()}; }
 
@@ -256,6 +257,8 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   void BeginBootstrapRule();
   void NoteClusterOfPeer(const NodeId& peer, const absl::StatusOr<Reply>& reply, Time asked_at);
   void ObeyBootstrapRule();
+  bool AsksWhetherEmpty(const Request& request) const;
+  bool ComesFromSecondCluster(const Request& request) const;
   // A sole initial member asks nobody, so its cluster is certain before it has an id.
   bool HasCluster() const {
     return !identity_.cluster_id().empty() || core_->configuration().voters == std::set{core_->self()};
@@ -323,8 +326,8 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   MemberTable member_table_{config_.first_members};
   PeerVerifier verifier_;
   MembershipDriver membership_;
-  std::pair<NodeId, std::string> probed_leader_;  // the leader that was probed last, and its address
-  std::map<NodeId, Time> probe_rejected_at_;
+  std::pair<NodeId, std::string> checked_leader_;  // the leader that was checked last, and its address
+  std::map<NodeId, Time> check_rejected_at_;
   std::optional<BootstrapRule> bootstrap_;  // exists while this node is empty
   Integrity integrity_{config_.repair_timeout};
   RepairServer repair_server_{config_.core.protections, member_table_};
@@ -529,7 +532,7 @@ void RaftNode::Impl::StartParticipating() {
   }
   StartStorageMonitor();
   if (bootstrap_) bootstrap_->RestartWait(Now());
-  for (const NodeId& peer : core_->configuration().OtherMembers(config_.core.self)) ProbePeerIdentity(peer);
+  for (const NodeId& peer : core_->configuration().OtherMembers(config_.core.self)) CheckAddressOf(peer);
   ProcessOutput();
 }
 
@@ -669,7 +672,7 @@ void RaftNode::Impl::ProcessOutput() {
   for (LogReadRequest& log_read : output.reads) disk_->Read(std::move(log_read));
   for (SnapshotChunk& chunk : output.chunks) StoreChunk(std::move(chunk));
   if (output.compacted) snapshot_driver_->OnLogCompacted(*std::move(output.compacted));
-  if (!output.events.empty()) ProbeLeader();
+  if (!output.events.empty()) CheckAddressOfLeader();
   ReportEvents(std::move(output.events), now);
   integrity_.ForgetFormerPeers(*core_);
   WatchStateMachine(now);
@@ -728,20 +731,8 @@ void RaftNode::Impl::PrepareMessage(Message&& message, Use use) {
     append->digest = applier_->digests().Latest();
     append->applied = applier_->applied();
     append->apply_stalled = apply_watchdog_.stalled() || apply_watchdog_.lags();
-    if (caller.wants_peer_info) append->peer_info = OwnPeerInfo();
   }
-  auto* const vote = answer.reply ? std::get_if<VoteReply>(&*answer.reply) : nullptr;
-  if (vote != nullptr) {
-    vote->has_cluster = HasCluster();
-    vote->is_empty = !vote->has_cluster && !core_->log().last().index;
-  }
-  if (vote != nullptr && !vote->granted && caller.is_member) {
-    // Tell the candidate who the voters are, so that it accepts their requests. Leave out learners: they never ask for
-    // votes, and the entry that added a learner may still be truncated.
-    const Configuration& configuration = members().configuration;
-    vote->members = configuration.voters;
-    vote->members.insert(configuration.outgoing.begin(), configuration.outgoing.end());
-  }
+  if (answer.reply) AddIdentity(*answer.reply, caller);
   use([&loop = environment_.loop, caller = std::move(caller), answer = std::move(answer)]() mutable {
     if (answer.reply) {
       SetProcessingTime(*answer.reply, loop.Now() - caller.received_at);
@@ -1032,6 +1023,9 @@ void RaftNode::Impl::Handle(ForwardedReply& item) {
 }
 
 // ---- Peers ----------------------------------------------------------------------------------------------------------
+//
+// PeerVerifier decides who may speak, and BootstrapRule whether an empty node may vote (docs/identity.md). This section
+// and the next one act on their decisions.
 
 void RaftNode::Impl::Handle(PeerRequest& item) {
   using Kind = PeerVerifier::Verdict::Kind;
@@ -1049,8 +1043,7 @@ void RaftNode::Impl::Handle(PeerRequest& item) {
       OnMisdirected(from, header, verdict.error);
       return item.reply(verdict.error);
     case Kind::kStillJoining:
-      if (std::holds_alternative<IdentifyRequest>(item.request) && header.cluster_id.empty() && bootstrap_)
-        return item.reply(Reply(VoteReply{.is_empty = true}));
+      if (AsksWhetherEmpty(item.request)) return item.reply(Reply(VoteReply{.is_empty = true}));
       return item.reply(absl::UnavailableError(verdict.why));
     case Kind::kNonMember:
       break;
@@ -1062,9 +1055,7 @@ void RaftNode::Impl::Handle(PeerRequest& item) {
     case Kind::kMayBeClone:
       return CheckForClone(std::move(item));
     case Kind::kMember:
-      // This leader's cluster is just bootstrapping, so it is not the one that has suspended this node's vote.
-      if (IsBootstrapping() && bootstrap_->vote_suspended() && header.cluster_id.empty() &&
-          !IsVoteOrIdentify(item.request))
+      if (ComesFromSecondCluster(item.request))
         return item.reply(
             PeerRejectedError(config_.core.self + " knows of an older cluster, so it refuses to bootstrap a new one"));
       if (auto* forward = std::get_if<ForwardRequest>(&item.request))
@@ -1079,6 +1070,22 @@ void RaftNode::Impl::Handle(PeerRequest& item) {
   const CallId call =
       incoming_.Add({std::move(item.reply), header.wants_peer_info, now, members().nodes.contains(from)});
   StepCore(RequestReceived{call, std::move(item.request), verdict.proven_member});
+}
+
+// Adds to a reply of the core what `caller` may learn about this node and its cluster.
+void RaftNode::Impl::AddIdentity(Reply& reply, const IncomingCalls::Caller& caller) const {
+  if (auto* append = std::get_if<AppendReply>(&reply); append != nullptr && caller.wants_peer_info)
+    append->peer_info = OwnPeerInfo();
+  auto* const vote = std::get_if<VoteReply>(&reply);
+  if (vote == nullptr) return;
+  vote->has_cluster = HasCluster();
+  vote->is_empty = !vote->has_cluster && !core_->log().last().index;
+  if (vote->granted || !caller.is_member) return;
+  // Tell the sender who the voters are, so that it accepts their requests. Leave out learners: they never ask for
+  // votes, and the entry that added a learner may still be truncated.
+  const Configuration& configuration = members().configuration;
+  vote->members = configuration.voters;
+  vote->members.insert(configuration.outgoing.begin(), configuration.outgoing.end());
 }
 
 void RaftNode::Impl::OnMisdirected(const NodeId& from, const MessageHeader& header, const absl::Status& error) {
@@ -1181,7 +1188,7 @@ void RaftNode::Impl::AskForPeerInfo(const NodeId& peer, absl::AnyInvocable<void(
 // Checks that the address of `peer` really leads to that node, and retries after any failure. Followers do not
 // otherwise call each other, so a wrong address would go unnoticed until the next election. An empty node
 // keeps asking, because the answer also tells whether the peer has a cluster.
-void RaftNode::Impl::ProbePeerIdentity(const NodeId& peer) {
+void RaftNode::Impl::CheckAddressOf(const NodeId& peer) {
   if (halted_) return;
   const auto on_reply = [weak = weak_from_this(), peer, asked_at = Now(),
                          is_empty = IsBootstrapping()](const absl::StatusOr<Reply>& reply) {
@@ -1189,13 +1196,13 @@ void RaftNode::Impl::ProbePeerIdentity(const NodeId& peer) {
     if (self == nullptr) return;
     if (reply.ok()) self->StopIfClone(peer, *reply);
     if (is_empty || !WithRefusalAsError(reply).ok())
-      self->environment_.loop.Post([self, peer, asked_at, reply] { self->OnProbeDone(peer, asked_at, reply); });
+      self->environment_.loop.Post([self, peer, asked_at, reply] { self->OnAddressChecked(peer, asked_at, reply); });
   };
   const IdentifyRequest identify{.from = config_.core.self, .header = verifier_.HeaderFor(peer, *core_)};
   environment_.transport.Call(peer, identify, config_.call_timeout, on_reply);
 }
 
-void RaftNode::Impl::OnProbeDone(const NodeId& peer, Time asked_at, absl::StatusOr<Reply> reply) {
+void RaftNode::Impl::OnAddressChecked(const NodeId& peer, Time asked_at, absl::StatusOr<Reply> reply) {
   if (halted_ || absl::IsNotFound(reply.status())) return;  // NotFound: the peer is no member any more
   NoteClusterOfPeer(peer, reply, asked_at);
   reply = WithRefusalAsError(std::move(reply));
@@ -1203,27 +1210,27 @@ void RaftNode::Impl::OnProbeDone(const NodeId& peer, Time asked_at, absl::Status
   if (reply.ok() && !IsBootstrapping()) return;
   const Duration pause = IsBootstrapping() ? bootstrap_->IdentifyInterval(Now()) : config_.call_timeout;
   environment_.loop.PostAt(Now() + pause, [weak = weak_from_this(), peer] {
-    if (const auto node = weak.lock()) node->ProbePeerIdentity(peer);
+    if (const auto node = weak.lock()) node->CheckAddressOf(peer);
   });
   if (!IsBootstrapping()) return;
   if (std::vector<NodeId> by = BlockedBy(); !by.empty()) observer_.OnEvent(BootstrapBlocked{std::move(by)});
   Drain();
 }
 
-// A follower calls its leader only for clients. Without this probe, they would be the first to notice a wrong address.
-void RaftNode::Impl::ProbeLeader() {
+// A follower calls its leader only for clients. Without this check, they would be the first to notice a wrong address.
+void RaftNode::Impl::CheckAddressOfLeader() {
   const auto leader = members().nodes.find(core_->leader());
   if (core_->role() != Role::kFollower || leader == members().nodes.end()) return;
   const auto& [id, member] = *leader;
-  if (member.peer_address.empty() || (probed_leader_.first == id && probed_leader_.second == member.peer_address))
+  if (member.peer_address.empty() || (checked_leader_.first == id && checked_leader_.second == member.peer_address))
     return;
-  probed_leader_ = {id, member.peer_address};
-  probe_rejected_at_.clear();
-  ProbePeerIdentity(id);
+  checked_leader_ = {id, member.peer_address};
+  check_rejected_at_.clear();
+  CheckAddressOf(id);
 }
 
 void RaftNode::Impl::OnRejectedByPeer(const NodeId& peer, const absl::Status& why) {
-  probe_rejected_at_[peer] = Now();
+  check_rejected_at_[peer] = Now();
   observer_.OnEvent(CallFailed{peer, why});
   published_.ShowError(Now(), std::string(why.message()));
   Publish();
@@ -1251,6 +1258,17 @@ void RaftNode::Impl::NoteClusterOfPeer(const NodeId& peer, const absl::StatusOr<
   if (vote->has_cluster) verifier_.OnReply(*reply);
   bootstrap_->OnReply(peer, *vote, asked_at, Now());
   ObeyBootstrapRule();
+}
+
+// A node that waits to join answers nothing else. But its silence would not end a veto that it has sent earlier.
+bool RaftNode::Impl::AsksWhetherEmpty(const Request& request) const {
+  return bootstrap_ && std::holds_alternative<IdentifyRequest>(request) && HeaderOf(request).cluster_id.empty();
+}
+
+// A leader without a cluster id is just bootstrapping, so its cluster is not the one that has suspended our vote.
+bool RaftNode::Impl::ComesFromSecondCluster(const Request& request) const {
+  return IsBootstrapping() && bootstrap_->vote_suspended() && HeaderOf(request).cluster_id.empty() &&
+         !IsVoteOrIdentify(request);
 }
 
 void RaftNode::Impl::ObeyBootstrapRule() {
@@ -1530,10 +1548,10 @@ void RaftNode::Impl::FillStatus(NodeStatus& status) const {
   status.second_cluster = second_cluster_;
   status.lost_directory = bootstrap_ && bootstrap_->lost_directory();
   status.bootstrap_blocked_by = BlockedBy();
-  // A rejected probe is repeated after call_timeout.
-  const auto rejected = probe_rejected_at_.find(core_->leader());
+  // A rejected check is repeated after call_timeout.
+  const auto rejected = check_rejected_at_.find(core_->leader());
   status.rejected_by_leader =
-      rejected != probe_rejected_at_.end() && Now() < rejected->second + 2 * config_.call_timeout;
+      rejected != check_rejected_at_.end() && Now() < rejected->second + 2 * config_.call_timeout;
   status.may_vote = core_->may_vote();
   status.has_space = core_->space() == DiskSpace::kAvailable;
   if (!core_->LeadsWithSpace(DiskSpace::kAvailable)) {
