@@ -5,7 +5,7 @@ raftly_test(transport_test
 # The gRPC tests have their own binary, because they need a special ThreadSanitizer option (set below) that ignores the
 # uninstrumented gRPC library.
 raftly_test(grpc_test PORTABLE_TOO
-  SOURCES grpc_acceptor_test.cc grpc_peer_stream_test.cc grpc_tls_test.cc grpc_transport_test.cc grpc_resolver_test.cc wire_test.cc
+  SOURCES grpc_acceptor_test.cc grpc_peer_stream_test.cc grpc_tls_test.cc grpc_transport_test.cc grpc_resolver_test.cc wire_fields_test.cc wire_test.cc
           ../support/certificates.cc
   LIBS raftly_grpc raftly_listener raftly_proto_grpc OpenSSL::Crypto)
 set_tests_properties(grpc_test PROPERTIES ENVIRONMENT TSAN_OPTIONS=ignore_noninstrumented_modules=1)

@@ -21,15 +21,16 @@ class PeerPort : public ::testing::Test {
   static constexpr std::chrono::milliseconds kLong = std::chrono::minutes(1);
   static constexpr std::chrono::milliseconds kForever = std::chrono::hours(1);
 
-  // Starts a server that imitates a node. Its reply depends on the sender's node id. The id "member" gets a vote reply
-  // with the member list, the id "removed" gets an empty vote reply, and any other id gets an error.
+  // Starts a server that imitates a node. The sender "member" is told the voters, the sender "removed" everything else
+  // that a node says about membership, and the sender "stranger" gets an error.
   absl::Status Start(const GrpcAcceptorConfig& limits, const std::string& host = "127.0.0.1") {
     server_ = std::make_unique<GrpcTransport>(
         GrpcTransportConfig{.listen_address = host + ":0", .peers = {}, .acceptor = limits});
     return server_->Start([](const Request& request, ReplyFn reply) {
-      if (SenderOf(request) == "member") return reply(Reply(VoteReply{.members = {"member"}}));
-      if (SenderOf(request) == "removed") return reply(Reply(VoteReply{}));
-      reply(absl::FailedPreconditionError("not a member"));
+      VoteReply answer{.excluded_at = {5}, .has_cluster = true, .refusal = "why"};
+      if (SenderOf(request) == "member") answer = {.members = {"member"}};
+      if (SenderOf(request) == "stranger") return reply(absl::FailedPreconditionError("not a member"));
+      reply(Reply(answer));
     });
   }
   void Connect(const std::string& host = "127.0.0.1") {
@@ -37,12 +38,15 @@ class PeerPort : public ::testing::Test {
         GrpcTransportConfig{.listen_address = "127.0.0.1:0", .peers = {{"server", absl::StrCat(host, ":", port())}}});
     ASSERT_TRUE(client_->Start([](const Request&, ReplyFn) {}).ok());
   }
-  // Sends a pre-vote request, and retries until the server answers. If the server accepts the request, that
-  // authenticates only one of the client's two connections: the one that carried the request.
-  absl::Status PreVote(const NodeId& from, Term term = {1}) {
+  absl::Status PreVote(const NodeId& from) {
+    return Send(VoteRequest{.term = {1}, .candidate = from, .pre_vote = true});
+  }
+  // Sends a request, and retries until the server answers. If the server accepts the request, that authenticates only
+  // one of the client's two connections: the one that carried the request.
+  absl::Status Send(const Request& request) {
     absl::Status status;
     EXPECT_TRUE(Await([&] {
-      client_->Call("server", VoteRequest{.term = term, .candidate = from, .pre_vote = true}, kLong,
+      client_->Call("server", request, kLong,
                     [this](const absl::StatusOr<Reply>& reply) { answers_.Put(reply.status()); });
       status = answers_.Take().value_or(absl::UnknownError("no answer"));
       return !absl::IsUnavailable(status);
@@ -77,11 +81,20 @@ TEST_F(PeerPort, OnlyAnAcceptedMessageAuthenticatesAConnection) {
     Connect(dialed);
     EXPECT_FALSE(PreVote("stranger").ok());
     EXPECT_TRUE(PreVote("removed").ok());
-    EXPECT_TRUE(PreVote("removed", Term{0}).ok());
     ASSERT_TRUE(AwaitUnauthenticated(2));
-    EXPECT_TRUE(PreVote("member", Term{0}).ok());
+    EXPECT_TRUE(PreVote("member").ok());
     ASSERT_TRUE(AwaitUnauthenticated(1));
   }
+}
+
+TEST_F(PeerPort, IdentifyAuthenticatesOnlyAMember) {
+  ASSERT_TRUE(Start({.timeout = kForever}).ok());
+  Connect();
+  EXPECT_FALSE(Send(IdentifyRequest{.from = "stranger"}).ok());
+  EXPECT_TRUE(Send(IdentifyRequest{.from = "removed"}).ok());
+  ASSERT_TRUE(AwaitUnauthenticated(2));
+  EXPECT_TRUE(Send(IdentifyRequest{.from = "member"}).ok());
+  ASSERT_TRUE(AwaitUnauthenticated(1));
 }
 
 TEST_F(PeerPort, HostWithTheMostConnectionsLosesItsOldest) {
@@ -105,7 +118,7 @@ TEST_F(PeerPort, SilentConnectionIsClosedBeforeAndAfterItsHandshake) {
 TEST_F(PeerPort, PeerReconnectsAfterItsConnectionsReachedTheMaximumAge) {
   ASSERT_TRUE(Start({.timeout = kForever, .max_age = std::chrono::milliseconds(500)}).ok());
   Connect();
-  EXPECT_TRUE(PreVote("removed", Term{0}).ok());
+  EXPECT_TRUE(PreVote("removed").ok());
   ASSERT_TRUE(AwaitUnauthenticated(0));
   EXPECT_TRUE(PreVote("member").ok());
 }

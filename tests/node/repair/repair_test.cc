@@ -13,6 +13,7 @@
 #include "raft/storage/wal/log_end.h"
 #include "raft/storage/wal/wal_record.h"
 #include "tests/node/fake_peer.h"
+#include "tests/node/fitting_replies.h"
 #include "tests/node/flip_bit.h"
 #include "tests/node/node_cluster.h"
 #include "tests/node/scripted_node.h"
@@ -187,6 +188,15 @@ TEST_F(DamagedNodeWithProposedClusterId, NamesOnlyItsIncarnationIfItsIdentityFil
   ASSERT_TRUE(RepairedLog());
   EXPECT_EQ(whole.asked().front().header.incarnation, UniqueId(1, 1));
   EXPECT_EQ(whole.asked().front().header.cluster_id, "");
+}
+
+TEST_F(DamagedNodeWithProposedClusterId, GivesFittingReplies) {
+  const Identity identity{.cluster_id = UniqueId(7, 7), .node_id = "node1", .incarnation = UniqueId(1, 1)};
+  ASSERT_TRUE(WriteIdentity(*files_, config_.data_dir, identity).ok());
+  ScriptedNode server(config_, *files_);
+  ASSERT_TRUE(server.node.Start().ok());
+  ExpectFittingReplies(server, "node2");
+  EXPECT_TRUE(server.node.status().repairing);
 }
 
 TEST_F(DamagedNodeWithProposedClusterId, DoesNotNameThatIdIfItsIdentityFileHasNone) {
