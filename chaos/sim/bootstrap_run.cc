@@ -26,7 +26,7 @@ constexpr Duration kBootstrapTimeout = 20s;
 
 class BootstrapRun {
  public:
-  BootstrapRun(sim::AnyApplication& application, uint64_t seed, std::function<void(VoteReply&)> tamper)
+  BootstrapRun(sim::AnyApplication& application, uint64_t seed, std::function<void(Reply&)> tamper)
       : application_(application), tamper_(std::move(tamper)), random_(Mix64(seed ^ 0xf0d1)), scheduler_(Mix64(seed)) {
     for (const NodeId& id : SimCluster::Ids(random_.Chance(700) ? 3 : 5)) hosts_[id].id = id;
   }
@@ -98,9 +98,9 @@ class BootstrapRun {
         const bool bootstraps = IsBootstrapVote(request);
         handler(std::move(request),
                 [this, bootstraps, reply = std::move(reply)](absl::StatusOr<Reply>&& answer) mutable {
-                  if (auto* const vote = answer.ok() ? std::get_if<VoteReply>(&*answer) : nullptr) {
-                    if (bootstraps && vote->granted) CheckHelp();
-                    if (run_.tamper_) run_.tamper_(*vote);
+                  if (answer.ok() && MembershipOf(*answer) != nullptr) {
+                    if (bootstraps && std::get<VoteReply>(*answer).granted) CheckHelp();
+                    if (run_.tamper_) run_.tamper_(*answer);
                   }
                   reply(std::move(answer));
                 });
@@ -269,7 +269,7 @@ class BootstrapRun {
   }
 
   sim::AnyApplication& application_;
-  const std::function<void(VoteReply&)> tamper_;
+  const std::function<void(Reply&)> tamper_;
   Random random_;  // for the operator
   BootstrapResult result_;
   SimScheduler scheduler_;
@@ -281,7 +281,7 @@ class BootstrapRun {
 }  // namespace
 
 BootstrapResult RunBootstrap(sim::AnyApplication& application, uint64_t seed,
-                             const std::function<void(VoteReply&)>& tamper) {
+                             const std::function<void(Reply&)>& tamper) {
   return BootstrapRun(application, seed, tamper).Go();
 }
 

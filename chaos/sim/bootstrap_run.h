@@ -30,6 +30,6 @@ struct BootstrapResult {
 
 // `tamper` may change each answer to a vote request or an IdentifyRequest. Tests use it to see the checks fail.
 BootstrapResult RunBootstrap(sim::AnyApplication& application, uint64_t seed,
-                             const std::function<void(VoteReply&)>& tamper = nullptr);
+                             const std::function<void(Reply&)>& tamper = nullptr);
 
 }  // namespace raftly

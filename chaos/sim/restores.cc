@@ -38,10 +38,11 @@ absl::StatusOr<SnapshotHeader> LoadNewestSnapshot(SimDisk& disk, const std::stri
   return loader.Finish();
 }
 
-// A rejected vote is harmless. A node that has no cluster id yet gives this answer to anybody.
+// A rejected vote and an IdentifyReply are harmless. A node that has no cluster id yet gives them to anybody.
 bool IsAcceptance(const absl::StatusOr<Reply>& reply) {
-  const auto* vote = reply.ok() ? std::get_if<VoteReply>(&*reply) : nullptr;
-  return reply.ok() && (vote == nullptr || vote->granted);
+  if (!reply.ok()) return false;
+  const auto* vote = std::get_if<VoteReply>(&*reply);
+  return vote != nullptr ? vote->granted : !std::holds_alternative<IdentifyReply>(*reply);
 }
 
 }  // namespace

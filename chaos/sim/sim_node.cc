@@ -307,11 +307,11 @@ void SimCluster::Tap::Call(const NodeId& to, Request request, Duration timeout, 
   if (vote != nullptr && !vote->pre_vote && run_.alive) {
     cluster_.safety_checker_.OnVote(run_.index, vote->term, vote->candidate);
   }
-  if (IsVoteOrIdentify(request) && HeaderOf(request).wants_peer_info) {
+  if (std::holds_alternative<IdentifyRequest>(request) && HeaderOf(request).wants_peer_info) {
     done = [this, peer = cluster_.IndexOf(to), inner = std::move(done)](absl::StatusOr<Reply>&& reply) mutable {
       // If `peer` does not answer, stop its clones, which are extra processes that run on copies of its data. Raftly
       // detects a clone only while the original node answers, so it cannot guarantee safety otherwise.
-      const auto* answer = reply.ok() ? std::get_if<VoteReply>(&*reply) : nullptr;
+      const auto* answer = reply.ok() ? std::get_if<IdentifyReply>(&*reply) : nullptr;
       if (run_.alive && (answer == nullptr || !answer->peer_info)) cluster_.EndClones(peer);
       inner(std::move(reply));
     };

@@ -47,7 +47,7 @@ void RaftCore::RejectNonMember(CallId call, const Request& request) {
   if (const auto* vote = std::get_if<VoteRequest>(&request)) {
     RecordVoteRejection(*vote, VoteRejection::kNonMember);
     // If the candidate was removed from the cluster, it may not know. Report the removal, so that it stops campaigning.
-    if (const Index at = configurations_.ExcludedAt(from)) return Send(Answer{call, VoteReply{.excluded_at = at}});
+    if (const Index at = configurations_.ExcludedAt(from)) return Send(Answer{call, VoteReply{.membership = {at}}});
   }
   const auto term_of = [](const auto& any) {
     if constexpr (requires { any.term; }) return any.term;

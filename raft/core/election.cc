@@ -108,8 +108,7 @@ void RaftCore::RequestVotes(bool pre_vote, bool leadership_transfer) {
 // that we sent (`call.term`). `reply.term` cannot identify it, because a node that grants a pre-vote keeps its own
 // term.
 void RaftCore::HandleVoteReply(const PendingCall& call, const VoteReply& reply) {
-  if (reply.excluded_at) OnExcluded(call.peer, reply.excluded_at);
-  if (!reply.granted || call.kind == CallKind::kIdentify) return;
+  if (!reply.granted) return;
   if (call.kind == CallKind::kPreVote) {
     if (role_ == Role::kPreCandidate && call.term == term() + 1) CountPreVote(call.peer);
   } else if (call.term == term() && (role_ == Role::kCandidate || role_ == Role::kPreCandidate)) {
@@ -237,7 +236,7 @@ void RaftCore::HandleVote(CallId call, const VoteRequest& request) {
 }
 
 Answer RaftCore::MakeVoteReply(CallId call, const VoteRequest& request, bool granted) const {
-  return {call, VoteReply{term(), granted, configurations_.ExcludedAt(request.candidate)}};
+  return {call, VoteReply{term(), granted, {configurations_.ExcludedAt(request.candidate)}}};
 }
 
 // Called after we have granted `candidate` a pre-vote. May postpone our own campaign, so that `candidate` goes first.

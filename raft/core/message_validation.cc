@@ -31,8 +31,9 @@ bool IsReplyTo(PendingCall::Kind kind, const Reply& reply) {
   switch (kind) {
     case PendingCall::Kind::kPreVote:
     case PendingCall::Kind::kVote:
-    case PendingCall::Kind::kIdentify:
       return std::holds_alternative<VoteReply>(reply);
+    case PendingCall::Kind::kIdentify:
+      return std::holds_alternative<IdentifyReply>(reply);
     case PendingCall::Kind::kAppend:
       return std::holds_alternative<AppendReply>(reply);
     case PendingCall::Kind::kChunk:

@@ -127,7 +127,7 @@ void RaftCore::On(const TimePassed&) {
 void RaftCore::On(RequestReceived& input) {
   auto* const vote = std::get_if<VoteRequest>(&input.request);
   if (const auto* identify = std::get_if<IdentifyRequest>(&input.request)) {
-    Send(Answer{input.call, VoteReply{.excluded_at = configurations_.ExcludedAt(identify->from)}});
+    Send(Answer{input.call, IdentifyReply{.membership = {configurations_.ExcludedAt(identify->from)}}});
   } else if (!Accepts(input.request, input.proven_member, now_)) {
     RejectNonMember(input.call, input.request);
   } else if (vote != nullptr) {
@@ -178,8 +178,9 @@ void RaftCore::On(CallDone& input) {
   if (call.kind == CallKind::kReadIndex) HandleReadIndexReply(input.call, std::get<ReadIndexReply>(*input.reply));
   if (reply_term > term()) {
     BecomeFollower(reply_term, RoleReason::kHigherTerm);
-  } else if (const auto* vote = std::get_if<VoteReply>(&*input.reply)) {
-    HandleVoteReply(call, *vote);
+  } else if (const MembershipStatus* membership = MembershipOf(*input.reply)) {
+    if (membership->excluded_at) OnExcluded(call.peer, membership->excluded_at);
+    if (const auto* vote = std::get_if<VoteReply>(&*input.reply)) HandleVoteReply(call, *vote);
   } else if (const auto* chunk = std::get_if<InstallSnapshotReply>(&*input.reply)) {
     HandleInstallSnapshotReply(call, *chunk);
   } else if (const auto* timeout_now = std::get_if<TimeoutNowReply>(&*input.reply)) {

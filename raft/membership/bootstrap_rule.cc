@@ -20,12 +20,15 @@ void BootstrapRule::OnRequest(const Request& request, bool for_older_directory, 
   }
 }
 
-void BootstrapRule::OnReply(const NodeId& peer, const VoteReply& reply, Time asked_at, Time now) {
+void BootstrapRule::OnReply(const NodeId& peer, const Reply& reply, Time asked_at, Time now) {
   unanswered_.erase(peer);
-  if (reply.has_cluster) return Add(peer, {now, {}}, !reply.refusal.empty());
+  const MembershipStatus& membership = *MembershipOf(reply);
+  if (membership.has_cluster) return Add(peer, {now, {}}, !membership.refusal.empty());
+  const auto* identify = std::get_if<IdentifyReply>(&reply);
+  if (identify == nullptr || !identify->is_empty) return;
   // The answer to an earlier question may be older than the veto.
   const auto found = vetoes_.find(peer);
-  if (reply.is_empty && found != vetoes_.end() && asked_at > found->second.heard_at) Withdraw(peer);
+  if (found != vetoes_.end() && asked_at > found->second.heard_at) Withdraw(peer);
 }
 
 std::vector<NodeId> BootstrapRule::BlockedBy(Time now) const {

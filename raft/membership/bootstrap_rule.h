@@ -33,8 +33,8 @@ class BootstrapRule {
   void RestartWait(Time now) { asks_until_ = now + kAnswerTimeout; }
   // `for_older_directory` says that the request is addressed to another data directory of this node.
   void OnRequest(const Request& request, bool for_older_directory, Time now);
-  // `asked_at` is no later than the time of the request.
-  void OnReply(const NodeId& peer, const VoteReply& reply, Time asked_at, Time now);
+  // `asked_at` is no later than the time of the request. Requires: `reply` has a MembershipStatus.
+  void OnReply(const NodeId& peer, const Reply& reply, Time asked_at, Time now);
 
   // Whether the node may campaign, and vote for a candidate without a log.
   bool MayBootstrap(Time now) const { return vetoes_.empty() && !AwaitsAnswers(now); }

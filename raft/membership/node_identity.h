@@ -94,7 +94,7 @@ class NodeIdentity {
   absl::Status CheckHeader(const NodeId& from, const MessageHeader& header,
                            const std::map<NodeId, Member>& in_log = {}) const;
   // Whether the sender of `request` may be about to bootstrap a cluster, and has addressed this node. A node with a
-  // cluster must say so in a VoteReply even if the request fails, because an error might come from a wrong address.
+  // cluster must say so in a reply even if the request fails, because an error might come from a wrong address.
   bool MayComeFromEmptyNode(const Request& request) const;
 
  private:

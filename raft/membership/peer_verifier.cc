@@ -110,12 +110,12 @@ IdentifyRequest PeerVerifier::RequestForPeerInfo(const NodeId& peer, const RaftC
 }
 
 void PeerVerifier::OnReply(const Reply& reply) {
-  if (const auto* vote = std::get_if<VoteReply>(&reply)) admission_.IntroduceByPeer(vote->members);
+  if (const MembershipStatus* membership = MembershipOf(reply)) admission_.IntroduceByPeer(membership->voters);
 }
 
 absl::Status PeerVerifier::CheckNotClone(const NodeId& self, const NodeId& peer, const Reply& reply) {
-  const auto* vote = std::get_if<VoteReply>(&reply);
-  if (vote == nullptr || !vote->candidate_is_clone) return absl::OkStatus();
+  const MembershipStatus* membership = MembershipOf(reply);
+  if (membership == nullptr || !membership->sender_is_clone) return absl::OkStatus();
   return absl::AlreadyExistsError(
       absl::StrCat(peer, " reaches another process with the same data directory at the address of ", self,
                    "; to add a node, start it with a new id and an empty directory"));

@@ -78,16 +78,18 @@ void SetProcessingTime(Reply& reply, Duration time) {
 }
 
 // An error would not tell the caller that this node has a cluster.
-ReplyFn WithRefusalAsVeto(ReplyFn send) {
-  return [send = std::move(send)](absl::StatusOr<Reply>&& reply) mutable {
+ReplyFn WithRefusalAsVeto(const Request& request, ReplyFn send) {
+  return [veto = ReplyWith(request, {.has_cluster = true}),
+          send = std::move(send)](absl::StatusOr<Reply>&& reply) mutable {
     if (!IsPeerRejected(reply.status())) return send(std::move(reply));
-    send(Reply(VoteReply{.has_cluster = true, .refusal = std::string(reply.status().message())}));
+    MembershipOf(veto)->refusal = std::string(reply.status().message());
+    send(std::move(veto));
   };
 }
 
 absl::StatusOr<Reply> WithRefusalAsError(absl::StatusOr<Reply> reply) {
-  const auto* vote = reply.ok() ? std::get_if<VoteReply>(&*reply) : nullptr;
-  if (vote != nullptr && !vote->refusal.empty()) return PeerRejectedError(vote->refusal);
+  const MembershipStatus* membership = reply.ok() ? MembershipOf(*reply) : nullptr;
+  if (membership != nullptr && !membership->refusal.empty()) return PeerRejectedError(membership->refusal);
   return reply;
 }
 
@@ -1037,13 +1039,13 @@ void RaftNode::Impl::Handle(PeerRequest& item) {
   if (bootstrap_) bootstrap_->OnRequest(item.request, IsNewDirectory(verdict.error), now);
   ObeyBootstrapRule();
   if (identity_.MayComeFromEmptyNode(item.request) && HasCluster())
-    item.reply = WithRefusalAsVeto(std::move(item.reply));
+    item.reply = WithRefusalAsVeto(item.request, std::move(item.reply));
   switch (verdict.kind) {
     case Kind::kMisdirected:
       OnMisdirected(from, header, verdict.error);
       return item.reply(verdict.error);
     case Kind::kStillJoining:
-      if (AsksWhetherEmpty(item.request)) return item.reply(Reply(VoteReply{.is_empty = true}));
+      if (AsksWhetherEmpty(item.request)) return item.reply(Reply(IdentifyReply{.is_empty = true}));
       return item.reply(absl::UnavailableError(verdict.why));
     case Kind::kNonMember:
       break;
@@ -1051,7 +1053,9 @@ void RaftNode::Impl::Handle(PeerRequest& item) {
       BeginIncarnationAfter(header.to_incarnation, verdict.why);
       return item.reply(PeerRejectedError(verdict.why));
     case Kind::kWantsPeerInfo:
-      return item.reply(Reply(VoteReply{.peer_info = OwnPeerInfo()}));
+      // A pre-vote asks this only if its sender has won the election meanwhile.
+      if (std::holds_alternative<VoteRequest>(item.request)) return item.reply(Reply(VoteReply{}));
+      return item.reply(Reply(IdentifyReply{.peer_info = OwnPeerInfo()}));
     case Kind::kMayBeClone:
       return CheckForClone(std::move(item));
     case Kind::kMember:
@@ -1076,16 +1080,18 @@ void RaftNode::Impl::Handle(PeerRequest& item) {
 void RaftNode::Impl::AddIdentity(Reply& reply, const IncomingCalls::Caller& caller) const {
   if (auto* append = std::get_if<AppendReply>(&reply); append != nullptr && caller.wants_peer_info)
     append->peer_info = OwnPeerInfo();
-  auto* const vote = std::get_if<VoteReply>(&reply);
-  if (vote == nullptr) return;
-  vote->has_cluster = HasCluster();
-  vote->is_empty = !vote->has_cluster && !core_->log().last().index;
-  if (vote->granted || !caller.is_member) return;
+  MembershipStatus* const membership = MembershipOf(reply);
+  if (membership == nullptr) return;
+  membership->has_cluster = HasCluster();
+  if (auto* identify = std::get_if<IdentifyReply>(&reply))
+    identify->is_empty = !membership->has_cluster && !core_->log().last().index;
+  const auto* vote = std::get_if<VoteReply>(&reply);
+  if (!caller.is_member || (vote != nullptr && vote->granted)) return;
   // Tell the sender who the voters are, so that it accepts their requests. Leave out learners: they never ask for
   // votes, and the entry that added a learner may still be truncated.
   const Configuration& configuration = members().configuration;
-  vote->members = configuration.voters;
-  vote->members.insert(configuration.outgoing.begin(), configuration.outgoing.end());
+  membership->voters = configuration.voters;
+  membership->voters.insert(configuration.outgoing.begin(), configuration.outgoing.end());
 }
 
 void RaftNode::Impl::OnMisdirected(const NodeId& from, const MessageHeader& header, const absl::Status& error) {
@@ -1159,7 +1165,7 @@ void RaftNode::Impl::CheckForClone(PeerRequest item) {
   member_table_.ForgetPeerInfo(peer);
   AskForPeerInfo(peer, [this, held = std::move(item)](const std::optional<PeerInfo>& at_address) mutable {
     if (verifier_.IsClone(held.request, at_address, *core_, Now()))
-      return held.reply(Reply(VoteReply{.candidate_is_clone = true}));
+      return held.reply(ReplyWith(held.request, {.sender_is_clone = true}));
     Enqueue(std::move(held));
   });
 }
@@ -1175,9 +1181,9 @@ void RaftNode::Impl::StopIfClone(const NodeId& peer, const Reply& reply) {
 // fails. If this node has stopped by then, `done` is not called.
 void RaftNode::Impl::AskForPeerInfo(const NodeId& peer, absl::AnyInvocable<void(std::optional<PeerInfo>)> done) {
   auto on_reply = [self = shared_from_this(), done = std::move(done)](const absl::StatusOr<Reply>& reply) mutable {
-    const auto* vote = reply.ok() ? std::get_if<VoteReply>(&*reply) : nullptr;
+    const auto* answer = reply.ok() ? std::get_if<IdentifyReply>(&*reply) : nullptr;
     self->environment_.loop.Post(
-        [self, done = std::move(done), info = vote != nullptr ? vote->peer_info : std::nullopt]() mutable {
+        [self, done = std::move(done), info = answer != nullptr ? answer->peer_info : std::nullopt]() mutable {
           if (!self->halted_) done(std::move(info));
         });
   };
@@ -1252,11 +1258,11 @@ void RaftNode::Impl::BeginBootstrapRule() {
 }
 
 void RaftNode::Impl::NoteClusterOfPeer(const NodeId& peer, const absl::StatusOr<Reply>& reply, Time asked_at) {
-  const auto* vote = reply.ok() ? std::get_if<VoteReply>(&*reply) : nullptr;
-  if (!bootstrap_ || vote == nullptr) return;
+  const MembershipStatus* membership = reply.ok() ? MembershipOf(*reply) : nullptr;
+  if (!bootstrap_ || membership == nullptr) return;
   // A blocked node asks for no votes. So only Identify tells it of voters that its settings lack.
-  if (vote->has_cluster) verifier_.OnReply(*reply);
-  bootstrap_->OnReply(peer, *vote, asked_at, Now());
+  if (membership->has_cluster) verifier_.OnReply(*reply);
+  bootstrap_->OnReply(peer, *reply, asked_at, Now());
   ObeyBootstrapRule();
 }
 

@@ -224,7 +224,7 @@ void Repair::Serve(const Request& request, ReplyFn reply) {
   const auto* entries = std::get_if<FetchEntriesRequest>(&request);
   const auto* chunk = std::get_if<FetchSnapshotRequest>(&request);
   if (!stopped_ && fetching_ && !identity_.cluster_id().empty() && identity_.MayComeFromEmptyNode(request))
-    return reply(Reply(VoteReply{.has_cluster = true}));
+    return reply(ReplyWith(request, {.has_cluster = true}));
   if (stopped_ || !fetching_ || (entries == nullptr && chunk == nullptr)) return reply(RepairingError());
   const NodeId& from = SenderOf(request);
   const MessageHeader& header = HeaderOf(request);

@@ -10,11 +10,11 @@ namespace {
 
 constexpr uint64_t kBootstrapSeeds = 200;
 
-BootstrapResult Bootstrap(uint64_t seed, const std::function<void(VoteReply&)>& tamper = nullptr) {
+BootstrapResult Bootstrap(uint64_t seed, const std::function<void(Reply&)>& tamper = nullptr) {
   return RunBootstrap(*sim::FactoryOf<test::TallyApplication>()({}), seed, tamper);
 }
 
-bool SomeBootstrapSeedFinds(Violation::Kind kind, const std::function<void(VoteReply&)>& tamper) {
+bool SomeBootstrapSeedFinds(Violation::Kind kind, const std::function<void(Reply&)>& tamper) {
   for (uint64_t seed = 1; seed <= kBootstrapSeeds; ++seed) {
     if (const auto violation = Bootstrap(seed, tamper).violation; violation && violation->kind == kind) return true;
   }
@@ -32,15 +32,17 @@ TEST(BootstrapRuns, EmptyNodesKeepTheRule) {
   EXPECT_LT(ended_early, kBootstrapSeeds / 2);
 }
 
-TEST(BootstrapRuns, FailIfMembersDoNotObject) {
-  const auto never_objects = [](VoteReply& reply) { reply.has_cluster = false; };
-  EXPECT_TRUE(SomeBootstrapSeedFinds(Violation::kBootstrapsAfterVeto, never_objects));
-  EXPECT_TRUE(SomeBootstrapSeedFinds(Violation::kBootstrapsWithoutAsking, never_objects));
+TEST(BootstrapRuns, FailIfMembersDoNotVeto) {
+  const auto never_vetoes = [](Reply& reply) { MembershipOf(reply)->has_cluster = false; };
+  EXPECT_TRUE(SomeBootstrapSeedFinds(Violation::kBootstrapsAfterVeto, never_vetoes));
+  EXPECT_TRUE(SomeBootstrapSeedFinds(Violation::kBootstrapsWithoutAsking, never_vetoes));
 }
 
 TEST(BootstrapRuns, FailIfVetoesNeverEnd) {
-  EXPECT_TRUE(
-      SomeBootstrapSeedFinds(Violation::kEmptyNodesNeverBootstrap, [](VoteReply& reply) { reply.is_empty = false; }));
+  const auto never_empty = [](Reply& reply) {
+    if (auto* identify = std::get_if<IdentifyReply>(&reply)) identify->is_empty = false;
+  };
+  EXPECT_TRUE(SomeBootstrapSeedFinds(Violation::kEmptyNodesNeverBootstrap, never_empty));
 }
 
 }  // namespace

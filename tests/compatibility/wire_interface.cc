@@ -33,9 +33,9 @@ class Samples {
     types_.insert(message.GetDescriptor());
     for (int i = 0; i < message.GetDescriptor()->field_count(); ++i) {
       const google::protobuf::FieldDescriptor* field = message.GetDescriptor()->field(i);
-      if (field->is_repeated() && message.GetReflection()->FieldSize(message, field) > 0) {
+      const google::protobuf::Reflection& reflection = *message.GetReflection();
+      if (field->is_repeated() ? reflection.FieldSize(message, field) > 0 : reflection.HasField(message, field))
         types_.insert(field->message_type());
-      }
     }
     return bytes;
   }
@@ -57,21 +57,18 @@ Entries SampleEntries() {
 
 // All numbers in a sample differ from each other, so that exchanging two fields changes the bytes.
 void AddRequests(Samples& samples) {
-  MessageHeader header{.cluster_id = "cluster", .to = "n2", .incarnation = "from", .to_incarnation = "to"};
+  const MessageHeader header{.cluster_id = "cluster", .to = "n2"};
+  samples.Add(IdentifyRequest{"n1", {"cluster", "n2", "from", "to", true, {"key1", "key2"}, 77, {{2}, {100}}}});
   samples.Add(FetchEntriesRequest{.from = "n1", .first = {200}, .anchor = kPosition, .header = header});
   samples.Add(
       FetchSnapshotRequest{.from = "n1", .at_least = {200}, .last_included = kPosition, .offset = 9, .header = header});
   samples.Add(ReadIndexRequest{.from = "n1", .term = {7}, .header = header});
   samples.Add(ForwardRequest{"n1", {{"put", false, 2}, {"delete", true, 4}}, std::chrono::seconds(5), header});
   samples.Add(JoinRequest{.from = "n1", .address = "host:7001", .header = header});
-  header.to_held = {.term = {2}, .index = {100}};
   samples.Add(TimeoutNowRequest{.term = {7}, .leader = "n1", .header = header});
-  header.admission_keys = {"key1", "key2"};
   samples.Add(InstallSnapshotRequest{{7}, "n1", kPosition, /*offset=*/9, /*size=*/14, Bytes("chunk"), header});
-  header.wants_peer_info = true;
   samples.Add(AppendRequest{{7}, "n1", kPosition, SampleEntries(), /*commit=*/{299}, /*leader_last=*/{310}, header});
   samples.Add(AppendRequest{.term = {7}, .leader = "n1", .applied = {298}});
-  header.run_id = 77;
   samples.Add(VoteRequest{.term = {7}, .candidate = "n1", .last_log = kPosition, .pre_vote = true, .header = header});
   samples.Add(VoteRequest{.term = {7}, .candidate = "n1", .last_log = kPosition, .leadership_transfer = true});
 }
@@ -79,10 +76,12 @@ void AddRequests(Samples& samples) {
 void AddReplies(Samples& samples) {
   const PeerInfo peer{.incarnation = "incarnation", .version = "0.1.0", .run_id = 77};
   const Duration time = std::chrono::microseconds(250);
-  samples.Add(VoteReply{.term = {7}, .granted = true, .peer_info = peer});
-  samples.Add(VoteReply{.term = {7}, .excluded_at = {300}, .members = {"n1", "n2"}, .candidate_is_clone = true});
-  samples.Add(VoteReply{.has_cluster = true, .refusal = "why"});
-  samples.Add(VoteReply{.is_empty = true});
+  samples.Add(VoteReply{.term = {7}, .granted = true});
+  samples.Add(
+      VoteReply{.term = {7}, .membership = {.excluded_at = {300}, .voters = {"n1", "n2"}, .sender_is_clone = true}});
+  samples.Add(IdentifyReply{.membership = {.has_cluster = true, .refusal = "why"}});
+  samples.Add(IdentifyReply{.peer_info = peer});
+  samples.Add(IdentifyReply{.is_empty = true});
   samples.Add(AppendReply{.term = {7}, .conflict_term = {3}, .conflict_index = {300}, .may_vote = false});
   samples.Add(AppendReply{.term = {7}, .success = true, .features = 5, .peer_info = peer, .processing_time = time});
   samples.Add(AppendReply{.writing = true, .memory_limit = 9, .needed_snapshot = {8}, .digest = {{300}, 0xfedcba98}});
@@ -118,6 +117,10 @@ void AddStreamMessages(Samples& samples) {
     EncodeReply(reply, message);
     samples.Record(message);
   }
+  pb::ReplicateResponse failure;
+  failure.mutable_error()->set_code(9);
+  failure.mutable_error()->set_message("why");
+  samples.Record(failure);
 }
 
 void AddFields(const google::protobuf::Descriptor& type, Facts& facts) {
@@ -143,7 +146,7 @@ Facts WireFacts() {
     RAFTLY_CHECK(samples.Covers(file.message_type(i)), "every message type needs a sample in wire_interface.cc");
     AddFields(*file.message_type(i), facts);
   }
-  const google::protobuf::ServiceDescriptor* service = file.pool()->FindServiceByName("raft.RaftService");
+  const google::protobuf::ServiceDescriptor* service = file.pool()->FindServiceByName("raftly.v1.RaftService");
   RAFTLY_CHECK(service != nullptr, "the service must keep its name, which is part of the path of each call");
   for (int i = 0; i < service->method_count(); ++i) {
     const google::protobuf::MethodDescriptor& rpc = *service->method(i);

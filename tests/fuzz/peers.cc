@@ -52,11 +52,11 @@ std::optional<Variant> ReceivedAs(std::string_view bytes) {
 }
 
 std::optional<Request> RequestOf(uint8_t kind, std::string_view bytes) {
-  switch (kind < kFirstRareRequest ? kind % 6 : kind % 3 + 6) {
+  switch (kind < kFirstRareRequest ? kind % 6 : kind % 4 + 6) {
     case 0:
       return ReceivedAs<Request, pb::VoteRequest>(bytes);
     case 1:
-      return ReceivedAs<Request, pb::SnapshotChunk>(bytes);
+      return ReceivedAs<Request, pb::InstallSnapshotRequest>(bytes);
     case 2:
       return ReceivedAs<Request, pb::ReadIndexRequest>(bytes);
     case 3: {
@@ -71,6 +71,8 @@ std::optional<Request> RequestOf(uint8_t kind, std::string_view bytes) {
       return ReceivedAs<Request, pb::FetchEntriesRequest>(bytes);
     case 8:
       return ReceivedAs<Request, pb::FetchSnapshotRequest>(bytes);
+    case 9:
+      return ReceivedAs<Request, pb::IdentifyRequest>(bytes);
     default:
       return ReceivedAs<Request, pb::AppendEntriesRequest>(bytes);
   }
@@ -78,7 +80,9 @@ std::optional<Request> RequestOf(uint8_t kind, std::string_view bytes) {
 
 std::optional<Reply> ReplyOf(const Request& asked, std::string_view bytes) {
   if (std::holds_alternative<VoteRequest>(asked)) return ReceivedAs<Reply, pb::VoteResponse>(bytes);
-  if (std::holds_alternative<InstallSnapshotRequest>(asked)) return ReceivedAs<Reply, pb::SnapshotResponse>(bytes);
+  if (std::holds_alternative<InstallSnapshotRequest>(asked))
+    return ReceivedAs<Reply, pb::InstallSnapshotResponse>(bytes);
+  if (std::holds_alternative<IdentifyRequest>(asked)) return ReceivedAs<Reply, pb::IdentifyResponse>(bytes);
   if (std::holds_alternative<TimeoutNowRequest>(asked)) return ReceivedAs<Reply, pb::TimeoutNowResponse>(bytes);
   pb::ReplicateResponse message;
   if (!message.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) return std::nullopt;
@@ -122,7 +126,8 @@ class CoreFuzzer {
   }
 
   void Receive(uint8_t kind, std::string_view bytes) {
-    // The core sees neither of these messages, so only their decoding is checked.
+    // The core sees none of these messages, or only rarely, so their decoding is checked here.
+    Received<pb::IdentifyResponse>(bytes);
     Received<pb::JoinRequest>(bytes);
     Received<pb::JoinResponse>(bytes);
     auto request = RequestOf(kind, bytes);
@@ -208,7 +213,7 @@ std::string OnStream(uint8_t what, const Message& message) {
 }
 
 constexpr uint8_t kVote = 0, kInstallSnapshotStep = 1, kReadIndex = 2, kAppend = 4, kAnswer = 97, kTimeoutNow = 84,
-                  kFetchEntries = 85, kFetchSnapshot = 86;
+                  kFetchEntries = 85, kFetchSnapshot = 86, kIdentify = 87;
 const std::string kDisk = "\xa1", kTimeout = "\xc9", kPropose = "\xe8", kRead = "\xf1", kSnapshot = "\xf8",
                   kCrash = "\xff", kTransferLeadership = "\xef";
 
@@ -257,7 +262,7 @@ std::vector<std::string> PeersSeeds() {
       empty_leader + elected + kPropose + kTransferLeadership + kDisk + accepted + accepted +
           Step(kAnswer, TimeoutNowReply{.term = {1}, .campaigns = true}) +
           Step(kVote, VoteRequest{.term = {2}, .candidate = "b", .last_log = {{1}, {2}}}) + kDisk,
-      follower + Step(kReadIndex, ReadIndexRequest{"b", {1}}) + kTimeout +
+      follower + Step(kReadIndex, ReadIndexRequest{"b", {1}}) + Step(kIdentify, IdentifyRequest{"c"}) + kTimeout +
           Step(kVote, VoteRequest{.term = {1}, .candidate = "b", .last_log = {}, .pre_vote = true}) +
           Step(kAppend, AppendOf(1, {}, {}, 0)),
   };

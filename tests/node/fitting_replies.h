@@ -12,7 +12,7 @@
 namespace raftly::testing {
 
 inline Reply ReplyTo(const VoteRequest&) { return VoteReply{}; }
-inline Reply ReplyTo(const IdentifyRequest&) { return VoteReply{}; }
+inline Reply ReplyTo(const IdentifyRequest&) { return IdentifyReply{}; }
 inline Reply ReplyTo(const AppendRequest&) { return AppendReply{}; }
 inline Reply ReplyTo(const InstallSnapshotRequest&) { return InstallSnapshotReply{}; }
 inline Reply ReplyTo(const ReadIndexRequest&) { return ReadIndexReply{}; }

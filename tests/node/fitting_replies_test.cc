@@ -34,7 +34,7 @@ TEST_F(FittingReplies, OfANodeThatJoins) {
 TEST_F(FittingReplies, OfAMemberThatSuspectsAClone) {
   ScriptedNode& a = Start();
   a.transport.peers = [](const Request& request, ReplyFn reply) {
-    if (HeaderOf(request).wants_peer_info) reply(Reply(VoteReply{.peer_info = PeerInfo{UniqueId(8, 8), "", 5}}));
+    if (HeaderOf(request).wants_peer_info) reply(Reply(IdentifyReply{.peer_info = PeerInfo{UniqueId(8, 8), "", 5}}));
   };
   Members members{.configuration = {.voters = {"a", "b", "c"}}, .nodes = {{"a", {}}, {"b", {}}, {"c", {}}}};
   members.nodes["b"] = {.incarnation = UniqueId(8, 8), .run_id = 5};
@@ -53,8 +53,8 @@ TEST_F(FittingReplies, OfAMemberThatSuspectsAClone) {
   a.transport.Deliver(VoteRequest{.term = {2}, .candidate = "b", .header = clone},
                       [&](auto reply) { to_vote = std::move(reply); });
   a.loop.Advance(std::chrono::milliseconds(10));
-  EXPECT_TRUE(to_identify.value() == Reply(VoteReply{.candidate_is_clone = true}));
-  EXPECT_TRUE(to_vote.value() == Reply(VoteReply{.candidate_is_clone = true}));
+  EXPECT_TRUE(to_identify.value() == Reply(IdentifyReply{.membership = {.sender_is_clone = true}}));
+  EXPECT_TRUE(to_vote.value() == Reply(VoteReply{.membership = {.sender_is_clone = true}}));
   ExpectFittingReplies(a, "c");
 }
 

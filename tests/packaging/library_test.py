@@ -118,10 +118,10 @@ class InstalledLibraryTest(ProjectTest):
         # Inline functions and templates of other libraries are weak symbols, which every user of those libraries has.
         weak = {name for kind, name in symbols if kind in "WVu"}
         self.assertEqual([name for name in weak if re.match(r"_Z[A-Z]*4raft", name)], [])
-        # protoc puts two tables into the global namespace, and names them after the file raftly_messages.proto.
-        ours = re.compile(r"_Z[A-Za-z]*?\d*_?NK?6raftly|.*_proto_2fraftly_5fmessages_2eproto")
+        # protoc puts two tables into the global namespace, and names them after the file raftly.proto.
+        ours = re.compile(r"_Z[A-Za-z]*?\d*_?NK?6raftly|.*_proto_2fraftly_2eproto")
         # protoc also specializes a template of Protobuf for each message.
-        specialized = re.compile(r"_ZN6google8protobuf.*N6raftly2pb")
+        specialized = re.compile(r"_ZN6google8protobuf.*N6raftly2v1")
         strong = {name for _, name in symbols} - weak
         self.assertEqual([name for name in strong if not ours.match(name) and not specialized.match(name)], [])
 

@@ -86,9 +86,8 @@ TEST(Layers, TheSimulatorDoesNotKnowTheKeyValueServer) {
 }
 
 TEST(Layers, RulesForSingleFoldersAndLibrariesAreChecked) {
-  EXPECT_THAT(Including("raft/node/raft_node.cc", "proto/raftly_messages.pb.h"),
-              ElementsAre(HasSubstr("only transport/")));
-  EXPECT_THAT(Including("transport/grpc/wire.cc", "proto/raftly_messages.pb.h"), IsEmpty());
+  EXPECT_THAT(Including("raft/node/raft_node.cc", "proto/raftly.pb.h"), ElementsAre(HasSubstr("only transport/")));
+  EXPECT_THAT(Including("transport/grpc/wire.cc", "proto/raftly.pb.h"), IsEmpty());
   EXPECT_THAT(Including("chaos/cluster.cc", "gtest/gtest.h"), ElementsAre(HasSubstr("gtest")));
   EXPECT_THAT(Including("server/kv/store/kv_store.cc", "httplib.h"), ElementsAre(HasSubstr("HTTP")));
 }

@@ -32,8 +32,10 @@ inline std::vector<Request> EveryRequestFrom(const NodeId& from, const MessageHe
 // Whether `reply` is a VoteReply that only tells the candidate "you are not a member", and reveals nothing else.
 inline bool IsExclusionNotice(const Reply& reply) {
   const auto* vote = std::get_if<VoteReply>(&reply);
-  return vote != nullptr && vote->excluded_at &&
-         *vote == VoteReply{.excluded_at = vote->excluded_at, .has_cluster = vote->has_cluster};
+  if (vote == nullptr) return false;
+  const MembershipStatus& told = vote->membership;
+  return told.excluded_at &&
+         *vote == VoteReply{.membership = {.excluded_at = told.excluded_at, .has_cluster = told.has_cluster}};
 }
 
 }  // namespace raftly

@@ -27,10 +27,10 @@ class PeerPort : public ::testing::Test {
     server_ = std::make_unique<GrpcTransport>(
         GrpcTransportConfig{.listen_address = host + ":0", .peers = {}, .acceptor = limits});
     return server_->Start([](const Request& request, ReplyFn reply) {
-      VoteReply answer{.excluded_at = {5}, .has_cluster = true, .refusal = "why"};
-      if (SenderOf(request) == "member") answer = {.members = {"member"}};
+      MembershipStatus answer{.excluded_at = {5}, .has_cluster = true, .refusal = "why"};
+      if (SenderOf(request) == "member") answer = {.voters = {"member"}};
       if (SenderOf(request) == "stranger") return reply(absl::FailedPreconditionError("not a member"));
-      reply(Reply(answer));
+      reply(ReplyWith(request, answer));
     });
   }
   void Connect(const std::string& host = "127.0.0.1") {

@@ -365,9 +365,8 @@ TEST(PlainStream, MalformedAppendIsRejectedAndNotHandled) {
   while (stream->Read(&response)) responses[response.number()] = response;
   EXPECT_TRUE(stream->Finish().ok());
   ASSERT_EQ(responses.size(), 2u);
-  EXPECT_EQ(responses[7].code(), static_cast<uint32_t>(grpc::StatusCode::INVALID_ARGUMENT));
-  EXPECT_THAT(responses[7].error(), HasSubstr("entries[0].index"));
-  EXPECT_EQ(responses[8].code(), 0u);
+  EXPECT_EQ(responses[7].error().code(), static_cast<uint32_t>(grpc::StatusCode::INVALID_ARGUMENT));
+  EXPECT_THAT(responses[7].error().message(), HasSubstr("entries[0].index"));
   EXPECT_TRUE(responses[8].append().success());
   EXPECT_EQ(handled.size(), 1u);
 }

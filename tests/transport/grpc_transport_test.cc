@@ -12,7 +12,7 @@
 #include <thread>
 
 #include "absl/strings/str_cat.h"
-#include "proto/raftly_service.grpc.pb.h"
+#include "proto/raftly.grpc.pb.h"
 #include "tests/transport/inbox.h"
 #include "tests/transport/requests.h"
 #include "transport/grpc/grpc_limits.h"
@@ -376,7 +376,7 @@ struct PlainStubTest : testing::Test {
   grpc::ClientContext context;
 };
 
-// Tests compatibility with Raftly's original Go implementation: sends its three RPCs, with only the fields it sets.
+// Sends the three calls of Figure 2 and the thesis, with only the fields that these have.
 TEST_F(PlainStubTest, TheThreeUnaryRpcsAreServed) {
   pb::VoteRequest vote;
   vote.set_term(4);
@@ -446,7 +446,7 @@ TEST_F(PlainStubTest, RequestWithTooManyFieldsIsRejectedBeforeItIsParsed) {
   const auto stream = stub->Replicate(&stream_context);
   pb::ReplicateResponse response;
   ASSERT_TRUE(stream->Write(request) && stream->Read(&response));
-  EXPECT_EQ(response.code(), static_cast<uint32_t>(grpc::StatusCode::RESOURCE_EXHAUSTED));
+  EXPECT_EQ(response.error().code(), static_cast<uint32_t>(grpc::StatusCode::RESOURCE_EXHAUSTED));
   EXPECT_FALSE(stream->Read(&response));
 }
 

@@ -26,25 +26,25 @@ const Entries kEntries = {{{301}, {4}, EntryType::kConfig, Bytes("members")}};
 const PeerInfo kPeer{"directory", "0.1.0", 77};
 
 TEST(WireFields, OfRequestsSurviveEncoding) {
-  MessageHeader header{"cluster", "n2", "from", "to"};
+  MessageHeader header{"cluster", "n2", "from", "to", true, {"key1", "key2"}, 77};
   ExpectAllFieldsSurvive(ReadIndexRequest{"n1", {7}, header});
   ExpectAllFieldsSurvive(ForwardRequest{"n1", {{"delete", true, 4}}, std::chrono::seconds(5), header});
+  header.to_held = {{2}, {100}};
+  ExpectAllFieldsSurvive(VoteRequest{{7}, "n1", kAt, true, true, header});
+  ExpectAllFieldsSurvive(AppendRequest{{7}, "n1", kAt, kEntries, {299}, {310}, header, /*probe=*/false, {298}});
+  ExpectAllFieldsSurvive(InstallSnapshotRequest{{7}, "n1", kAt, 9, 14, Bytes("chunk"), header, 5});
+  ExpectAllFieldsSurvive(TimeoutNowRequest{{7}, "n1", header});
+  ExpectAllFieldsSurvive(IdentifyRequest{"n1", header});
+  ExpectAllFieldsSurvive(JoinRequest{"n1", "host:7001", header});
   ExpectAllFieldsSurvive(FetchEntriesRequest{"n1", {200}, kAt, header});
   ExpectAllFieldsSurvive(FetchSnapshotRequest{"n1", {200}, kAt, 9, header});
-  ExpectAllFieldsSurvive(JoinRequest{"n1", "host:7001", header});
-  header.to_held = {{2}, {100}};
-  ExpectAllFieldsSurvive(TimeoutNowRequest{{7}, "n1", header});
-  header.admission_keys = {"key1", "key2"};
-  ExpectAllFieldsSurvive(InstallSnapshotRequest{{7}, "n1", kAt, 9, 14, Bytes("chunk"), header, 5});
-  header.wants_peer_info = true;
-  ExpectAllFieldsSurvive(AppendRequest{{7}, "n1", kAt, kEntries, {299}, {310}, header, /*probe=*/false, {298}});
-  header.run_id = 77;
-  ExpectAllFieldsSurvive(VoteRequest{{7}, "n1", kAt, true, true, header});
 }
 
 TEST(WireFields, OfRepliesSurviveEncoding) {
   const Duration time = std::chrono::microseconds(250);
-  ExpectAllFieldsSurvive(VoteReply{{7}, true, {300}, {"n1", "n2"}, kPeer, true, true, true, "why"});
+  const MembershipStatus membership{{300}, {"n1", "n2"}, true, true, "why"};
+  ExpectAllFieldsSurvive(VoteReply{{7}, true, membership});
+  ExpectAllFieldsSurvive(IdentifyReply{membership, kPeer, true});
   ExpectAllFieldsSurvive(AppendReply{
       {7}, true, {3}, {300}, DiskSpace::kReserve, 5, false, kPeer, true, time, 9, {8}, {{299}, 0xfe}, {298}, true});
   ExpectAllFieldsSurvive(InstallSnapshotReply{{7}, 14, true, time});

@@ -63,27 +63,27 @@ AppendRequest TwoEntries() {
 }
 
 TEST(Wire, ReadIndex) {
-  ExpectGolden<pb::ReadIndexRequest>(ReadIndexRequest{.from = "n2", .term = {3}}, "0a 02 6e32  10 03");
+  ExpectGolden<pb::ReadIndexRequest>(ReadIndexRequest{.from = "n2", .term = {3}}, "0a 02 6e32  10 03  1a 00");
   ExpectGolden<pb::ReadIndexResponse>(ReadIndexReply{.term = {3}, .commit = Index{300}}, "08 03  10 01  18 ac02");
   ExpectGolden<pb::ReadIndexResponse>(ReadIndexReply{.term = {3}, .commit = Index{0}}, "08 03  10 01");
   ExpectGolden<pb::ReadIndexResponse>(ReadIndexReply{.term = {3}, .commit = {}}, "08 03");
 }
 
-// Tests the fields that identify a peer. An "incarnation" is the id of a node's data directory. A request can say which
-// incarnation it is meant for. A reply can give the replying node's incarnation and version.
-TEST(Wire, AnInquiryTravelsAsAPreVoteForTermZero) {
-  const IdentifyRequest inquiry{.from = "a", .header = {.to = "b", .wants_peer_info = true}};
-  const VoteRequest pre_vote{.candidate = "a", .pre_vote = true, .header = inquiry.header};
-  EXPECT_EQ(Encode(inquiry).SerializeAsString(), Encode(pre_vote).SerializeAsString());
-  EXPECT_TRUE(DecodeVoteOrInquiry(Encode(inquiry)).value() == Request(inquiry));
-  for (const VoteRequest& vote : {VoteRequest{.term = {1}, .pre_vote = true}, VoteRequest{.pre_vote = false}})
-    EXPECT_TRUE(DecodeVoteOrInquiry(Encode(vote)).value() == Request(vote));
+TEST(Wire, Header) {
+  const MessageHeader header{"c", "n3", "i", "j", /*wants_peer_info=*/true, {"k"}, /*run_id=*/7, {{2}, {9}}};
+  ExpectGolden<pb::IdentifyRequest>(
+      IdentifyRequest{"a", header},
+      "0a 01 61  12 18 [0a 01 63  12 02 6e33  1a 01 69  22 01 6a  28 07  30 09  38 02  42 01 6b  48 01]");
 }
 
-TEST(Wire, PeerInfo) {
-  AppendRequest asks{.term = {3}, .leader = "n2"};
-  asks.header.wants_peer_info = true;
-  ExpectGolden<pb::AppendEntriesRequest>(asks, "08 03  12 02 6e32  f806 01");
+TEST(Wire, IdentifyResponse) {
+  ExpectGolden<pb::IdentifyResponse>(IdentifyReply{.peer_info = PeerInfo{"i", "v", 7}, .is_empty = true},
+                                     "0a 00  12 08 [0a 01 69  12 01 76  18 07]  18 01");
+  ExpectGolden<pb::IdentifyResponse>(IdentifyReply{.membership = {{9}, {"a"}, true, true, "x"}},
+                                     "0a 0c [08 09  12 01 61  18 01  20 01  2a 01 78]");
+}
+
+TEST(Wire, AppendReplyDescribesTheFollower) {
   AppendReply answers;
   answers.term = {3};
   answers.success = true;
@@ -91,28 +91,23 @@ TEST(Wire, PeerInfo) {
   answers.needed_snapshot = Index{7};
   answers.digest = {Index{6}, 0xfedcba9876543210};
   ExpectGolden<pb::AppendEntriesResponse>(
-      answers, "08 03  10 01  e802 07  f002 06  f902 1032547698badcfe  b206 01 69  ba06 01 76");
-  ExpectGolden<pb::VoteRequest>(VoteRequest{.term = {4}, .candidate = "n1", .header = {.to_incarnation = "i"}},
-                                "08 04  12 02 6e31  f206 01 69");
+      answers, "08 03  10 01  60 06  69 1032547698badcfe  70 07  8201 06 [0a 01 69  12 01 76]");
 }
 
-TEST(Wire, OldCopiesAndClones) {
-  const LogPosition held{{2}, {9}};
-  ExpectGolden<pb::AppendEntriesRequest>(AppendRequest{.header = {.to_held = held}}, "f001 02  f801 09");
-  ExpectGolden<pb::VoteRequest>(VoteRequest{.header = {.wants_peer_info = true, .run_id = 7, .to_held = held}},
-                                "f001 02  f801 09  8002 07  f806 01");
-  ExpectGolden<pb::VoteResponse>(VoteReply{.peer_info = PeerInfo{"i", "v", 7}, .candidate_is_clone = true},
-                                 "8002 07  8802 01  b206 01 69  ba06 01 76");
+TEST(Wire, UnknownLevelOfDiskSpaceCountsAsFull) {
+  pb::AppendEntriesResponse message;
+  ASSERT_TRUE(message.ParseFromString(Hex("40 07")));
+  EXPECT_EQ(Decode(std::move(message))->space, DiskSpace::kNone);
 }
 
 TEST(Wire, TimeoutNow) {
   ExpectGolden<pb::TimeoutNowRequest>(
       TimeoutNowRequest{.term = {3}, .leader = "n2", .header = {.cluster_id = "c", .to = "n1", .incarnation = "i"}},
-      "08 03  12 02 6e32  a206 01 63  aa06 02 6e31  b206 01 69");
+      "08 03  12 02 6e32  1a 0a [0a 01 63  12 02 6e31  1a 01 69]");
   ExpectGolden<pb::TimeoutNowResponse>(TimeoutNowReply{.term = {3}, .campaigns = true}, "08 03  10 01");
   ExpectGolden<pb::TimeoutNowResponse>(TimeoutNowReply{.term = {3}}, "08 03");
   ExpectGolden<pb::VoteRequest>(VoteRequest{.term = {4}, .candidate = "n1", .leadership_transfer = true},
-                                "08 04  12 02 6e31  b806 01");
+                                "08 04  12 02 6e31  30 01  3a 00");
 }
 
 TEST(Wire, FetchEntries) {
@@ -121,7 +116,7 @@ TEST(Wire, FetchEntries) {
                           .first = {2},
                           .anchor = {{3}, {5}},
                           .header = {.cluster_id = "c", .to = "n2", .incarnation = "i"}},
-      "0a 02 6e31  10 02  18 05  20 03  a206 01 63  aa06 02 6e32  b206 01 69");
+      "0a 02 6e31  10 02  18 05  20 03  2a 0a [0a 01 63  12 02 6e32  1a 01 69]");
   ExpectGolden<pb::FetchEntriesResponse>(FetchEntriesReply{.term = {4},
                                                            .anchor = AnchorStatus::kHeld,
                                                            .previous = {{1}, {1}},
@@ -150,7 +145,7 @@ TEST(Wire, InvalidFetchEntriesMessagesAreRejected) {
 TEST(Wire, FetchSnapshot) {
   ExpectGolden<pb::FetchSnapshotRequest>(
       FetchSnapshotRequest{.from = "n1", .at_least = {6}, .last_included = {{3}, {5}}, .offset = 4},
-      "0a 02 6e31  10 05  18 03  20 04  28 06");
+      "0a 02 6e31  10 05  18 03  20 04  28 06  32 00");
   ExpectGolden<pb::FetchSnapshotResponse>(
       FetchSnapshotReply{.term = {4}, .last_included = {{3}, {5}}, .size = 9, .data = Bytes("x")},
       "08 04  10 05  18 03  20 09  2a 01 78  30 83adf0e608");
@@ -161,7 +156,7 @@ TEST(Wire, FetchSnapshot) {
 
 TEST(Wire, Join) {
   ExpectGolden<pb::JoinRequest>(JoinRequest{.from = "n4", .address = "h:1", .header = {.incarnation = "d"}},
-                                "0a 02 6e34  12 03 683a31  b206 01 64");
+                                "0a 02 6e34  12 03 683a31  1a 03 [1a 01 64]");
   ExpectGolden<pb::JoinResponse>(JoinReply{.leader = "n1", .members = {{"n1", "h:2"}}, .refusal = "no"},
                                  "0a 02 6e31  12 09 0a026e31 1203683a32  1a 02 6e6f");
 }
@@ -172,7 +167,7 @@ TEST(Wire, Forward) {
                                .timeout = std::chrono::milliseconds(300),
                                .header = {.cluster_id = "c", .to = "n1", .incarnation = "i"}};
   ExpectGolden<pb::ForwardRequest>(
-      request, "0a 02 6e32  12 03 0a0178  12 02 1001  18 ac02  a206 01 63  aa06 02 6e31  b206 01 69");
+      request, "0a 02 6e32  12 03 0a0178  12 02 1001  18 ac02  22 0a [0a 01 63  12 02 6e31  1a 01 69]");
   const ForwardReply reply{
       .term = {3},
       .results = {{.at = {.term = {3}, .index = {7}}, .text = "ok"}, {.code = 8, .text = "full", .disk_full = true}}};
@@ -181,9 +176,9 @@ TEST(Wire, Forward) {
 
 TEST(Wire, FeaturesAreBits) {
   ExpectGolden<pb::AppendEntriesResponse>(AppendReply{.term = {3}, .success = true, .features = 5},
-                                          "08 03 10 01 a806 05");
+                                          "08 03 10 01 78 05");
   ExpectGolden<pb::ForwardRequest>(ForwardRequest{.from = "n2", .commands = {{.data = "x", .features = 1}}},
-                                   "0a 02 6e32  12 05 0a0178 1801");
+                                   "0a 02 6e32  12 05 0a0178 1801  22 00");
 }
 
 TEST(Wire, TooManyForwardedCommandsAreRejected) {
@@ -217,33 +212,24 @@ TEST(Wire, StreamCarriesThreeRequestTypes) {
 TEST(Wire, VoteRequest) {
   ExpectGolden<pb::VoteRequest>(
       VoteRequest{.term = {3}, .candidate = "node1", .last_log = {.term = {2}, .index = {300}}, .pre_vote = true},
-      "08 03  12 05 6e6f646531  18 ac02  20 02  28 01");
-  ExpectGolden<pb::VoteRequest>(VoteRequest{}, "");
-}
-
-TEST(Wire, RequestsContainSenderAndReceiver) {
-  const MessageHeader header{.cluster_id = "c1", .to = "n3", .incarnation = "i"};
-  ExpectGolden<pb::VoteRequest>(VoteRequest{.term = {3}, .header = header},
-                                "08 03  a2 06 02 6331  aa 06 02 6e33  b2 06 01 69");
-  ExpectGolden<pb::AppendEntriesRequest>(AppendRequest{.term = {3}, .header = header},
-                                         "08 03  a2 06 02 6331  aa 06 02 6e33  b2 06 01 69");
+      "08 03  12 05 6e6f646531  18 ac02  20 02  28 01  3a 00");
+  ExpectGolden<pb::VoteRequest>(VoteRequest{}, "3a 00");
 }
 
 TEST(Wire, VoteResponse) {
-  ExpectGolden<pb::VoteResponse>(VoteReply{.term = {7}, .granted = true}, "08 07  10 01");
-  ExpectGolden<pb::VoteResponse>(VoteReply{.term = {7}, .granted = false}, "08 07");
-  ExpectGolden<pb::VoteResponse>(VoteReply{}, "");
-  ExpectGolden<pb::VoteResponse>(VoteReply{.excluded_at = {9}}, "a0 06 09");
+  ExpectGolden<pb::VoteResponse>(VoteReply{.term = {7}, .granted = true}, "08 07  10 01  1a 00");
+  ExpectGolden<pb::VoteResponse>(VoteReply{.term = {7}, .granted = false}, "08 07  1a 00");
+  ExpectGolden<pb::VoteResponse>(VoteReply{}, "1a 00");
+  ExpectGolden<pb::VoteResponse>(VoteReply{.membership = {.excluded_at = {9}}}, "1a 02 [08 09]");
 }
 
 TEST(Wire, AppendReplyCarriesTheMemoryLimit) {
-  ExpectGolden<pb::AppendEntriesResponse>(AppendReply{.memory_limit = 5}, "a0 01 05");
+  ExpectGolden<pb::AppendEntriesResponse>(AppendReply{.memory_limit = 5}, "48 05");
 }
 
 TEST(Wire, RepliesCarryTheFieldsForFlowControl) {
-  ExpectGolden<pb::AppendEntriesResponse>(AppendReply{.writing = true, .processing_time = Duration(5)},
-                                          "c8 06 01  d0 06 05");
-  ExpectGolden<pb::SnapshotResponse>(InstallSnapshotReply{.processing_time = Duration(5)}, "20 05");
+  ExpectGolden<pb::AppendEntriesResponse>(AppendReply{.writing = true, .processing_time = Duration(5)}, "30 01  38 05");
+  ExpectGolden<pb::InstallSnapshotResponse>(InstallSnapshotReply{.processing_time = Duration(5)}, "20 05");
 }
 
 TEST(Wire, AppendEntriesRequest) {
@@ -251,8 +237,8 @@ TEST(Wire, AppendEntriesRequest) {
                                          "08 03  12 02 6e32  18 04  20 02"
                                          "  2a 09 [08 05  10 03  1a 01 78  20 01]"
                                          "  2a 04 [08 06  10 03]"
-                                         "  30 04  38 06");
-  ExpectGolden<pb::AppendEntriesRequest>(AppendRequest{}, "");
+                                         "  30 04  38 06  4a 00");
+  ExpectGolden<pb::AppendEntriesRequest>(AppendRequest{}, "4a 00");
 }
 
 TEST(Wire, AppendEntriesResponse) {
@@ -269,21 +255,22 @@ TEST(Wire, AppendEntriesResponse) {
 }
 
 TEST(Wire, MaximumNumbers) {
-  ExpectGolden<pb::VoteResponse>(VoteReply{.term = {kMax}, .granted = false}, "08 ff ff ff ff ff ff ff ff ff 01");
+  ExpectGolden<pb::VoteResponse>(VoteReply{.term = {kMax}, .granted = false},
+                                 "08 ff ff ff ff ff ff ff ff ff 01  1a 00");
 }
 
 TEST(Wire, DataIsBytesNotText) {
   AppendRequest request;
   request.entries = {{.index = {1}, .term = {1}, .type = EntryType::kNormal, .data = Bytes(Hex("00 ff 80"))}};
-  ExpectGolden<pb::AppendEntriesRequest>(request, "2a 09 [08 01  10 01  1a 03 00ff80]");
+  ExpectGolden<pb::AppendEntriesRequest>(request, "2a 09 [08 01  10 01  1a 03 00ff80]  4a 00");
 }
 
 TEST(Wire, UnknownEntryTypesAreCarried) {
   AppendRequest request;
   request.entries = {{.index = {1}, .term = {1}, .type = static_cast<EntryType>(-5), .data = Bytes()}};
-  ExpectGolden<pb::AppendEntriesRequest>(request, "2a 0f [08 01  10 01  20 fb ff ff ff ff ff ff ff ff 01]");
+  ExpectGolden<pb::AppendEntriesRequest>(request, "2a 0f [08 01  10 01  20 fb ff ff ff ff ff ff ff ff 01]  4a 00");
   request.entries[0].type = static_cast<EntryType>(7);
-  ExpectGolden<pb::AppendEntriesRequest>(request, "2a 06 [08 01  10 01  20 07]");
+  ExpectGolden<pb::AppendEntriesRequest>(request, "2a 06 [08 01  10 01  20 07]  4a 00");
 }
 
 TEST(Wire, UnknownFieldsOfALaterVersionAreIgnored) {

@@ -6,7 +6,6 @@
 #include <string_view>
 #include <utility>
 
-#include "proto/raftly_messages.pb.h"
 #include "transport/grpc/tsan_annotations.h"
 #include "transport/grpc/wire.h"
 

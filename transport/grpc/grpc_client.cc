@@ -254,13 +254,19 @@ void GrpcClient::Call(const NodeId& to, const Request& request, Duration timeout
   Gate::Pass pass(starting_);  // makes a concurrent Stop wait until this call has been started
   if (!pass) return done(absl::CancelledError("the transport has stopped"));
   pb::RaftService::Stub& stub = peer->connection(ChannelOf(request)).stub;
-  if (IsVoteOrIdentify(request)) {
-    peer->data->ConnectNow();  // connect early, because this node will send entries if it wins an election
-    const auto* vote = std::get_if<VoteRequest>(&request);
-    const auto message = vote != nullptr ? Encode(*vote) : Encode(std::get<IdentifyRequest>(request));
+  // Connect early, because this node will send entries if it wins an election.
+  if (IsVoteOrIdentify(request)) peer->data->ConnectNow();
+  if (const auto* vote = std::get_if<VoteRequest>(&request)) {
+    const auto message = Encode(*vote);
     return Start<pb::VoteResponse>(peer, timeout, std::move(done), [&](grpc::ClientContext* context) {
-      return message.pre_vote() ? stub.PrepareAsyncPreVote(context, message, &completions_)
-                                : stub.PrepareAsyncRequestVote(context, message, &completions_);
+      return vote->pre_vote ? stub.PrepareAsyncPreVote(context, message, &completions_)
+                            : stub.PrepareAsyncRequestVote(context, message, &completions_);
+    });
+  }
+  if (const auto* identify = std::get_if<IdentifyRequest>(&request)) {
+    const auto message = Encode(*identify);
+    return Start<pb::IdentifyResponse>(peer, timeout, std::move(done), [&](grpc::ClientContext* context) {
+      return stub.PrepareAsyncIdentify(context, message, &completions_);
     });
   }
   if (const auto* timeout_now = std::get_if<TimeoutNowRequest>(&request)) {

@@ -13,7 +13,7 @@
 #include <utility>
 
 #include "base/mutex.h"
-#include "proto/raftly_service.grpc.pb.h"
+#include "proto/raftly.grpc.pb.h"
 #include "raftly/advanced/transport.h"
 #include "transport/gate.h"
 #include "transport/grpc/append_encoder.h"

@@ -26,7 +26,7 @@ void PeerStream::Open(const std::shared_ptr<grpc::Channel>& channel, grpc::Compl
   on_end_ = std::move(on_end);
   completions_ = &completions;
   grpc::TemplatedGenericStub<grpc::ByteBuffer, pb::ReplicateResponse> stub(channel);
-  stream_ = stub.PrepareCall(&context_, "/raft.RaftService/Replicate", completions_);
+  stream_ = stub.PrepareCall(&context_, "/raftly.v1.RaftService/Replicate", completions_);
   stream_->StartCall(starting_.Begin(shared_from_this()));
 }
 
@@ -115,11 +115,10 @@ void PeerStream::ResumeReading() {
 }
 
 absl::StatusOr<Reply> PeerStream::DecodeResponse(pb::ReplicateResponse& response) const {
-  if (response.code() != 0) {
-    // gRPC and Abseil use the same numbers for status codes.
-    return absl::Status(static_cast<absl::StatusCode>(response.code()), absl::StrCat(peer_, ": ", response.error()));
-  }
-  return DecodeReply(response);
+  const pb::Error& error = response.error();
+  if (error.code() == 0) return DecodeReply(response);
+  // gRPC and Abseil use the same numbers for status codes.
+  return absl::Status(static_cast<absl::StatusCode>(error.code()), absl::StrCat(peer_, ": ", error.message()));
 }
 
 // ---- Deadlines -----------------------------------------------------------------------------------------------------

@@ -24,7 +24,7 @@
 #include "absl/functional/any_invocable.h"
 #include "absl/functional/function_ref.h"
 #include "base/mutex.h"
-#include "proto/raftly_service.grpc.pb.h"
+#include "proto/raftly.grpc.pb.h"
 #include "raftly/advanced/messages.h"
 #include "raftly/advanced/transport.h"
 #include "raftly/time.h"

@@ -25,8 +25,8 @@
 namespace raftly {
 namespace {
 
-// How many incoming calls the server is ready to accept at once for each of RequestVote, PreVote and AppendEntries.
-// Further calls queue inside gRPC.
+// How many incoming calls the server is ready to accept at once for each of RequestVote, PreVote, AppendEntries
+// and Identify. Further calls queue inside gRPC.
 constexpr int kAwaitedPerMethod = 16;
 
 // The longest time for which a stream postpones its next read.
@@ -59,11 +59,11 @@ void SetOptions(grpc::ServerBuilder& builder) {
 }
 
 // Infers from our node's reply whether the caller is a cluster member. A non-member gets an error, a JoinReply, or a
-// VoteReply with no term and no member list.
+// MembershipStatus with neither a term nor the voters.
 bool IsReplyToMember(const absl::StatusOr<Reply>& reply) {
   if (!reply.ok() || std::holds_alternative<JoinReply>(*reply)) return false;
-  const auto* vote = std::get_if<VoteReply>(&*reply);
-  return vote == nullptr || vote->term != Term{} || !vote->members.empty();
+  const MembershipStatus* membership = MembershipOf(*reply);
+  return membership == nullptr || TermOfReply(*reply) != Term{} || !membership->voters.empty();
 }
 
 template <class Message>
@@ -189,12 +189,10 @@ class GrpcServer::IncomingCall : public Incoming {
     if constexpr (std::is_same_v<Message, pb::VoteRequest>) {
       // A pre-vote arrives either through the PreVote method, or as a RequestVote with the field `pre_vote`.
       if (pre_vote_) message.set_pre_vote(true);
-      return {0, DecodeVoteOrInquiry(std::move(message))};
-    } else {
-      auto request = Decode(std::move(message));
-      if (!request.ok()) return {0, request.status()};
-      return {0, Request(*std::move(request))};
     }
+    auto request = Decode(std::move(message));
+    if (!request.ok()) return {0, request.status()};
+    return {0, Request(*std::move(request))};
   }
 
   void Answer(uint64_t, const absl::StatusOr<Reply>& reply) override {
@@ -259,8 +257,8 @@ class GrpcServer::IncomingStream : public Incoming {
     if (reply.ok()) {
       EncodeReply(*reply, response);
     } else {
-      response.set_code(static_cast<uint32_t>(reply.status().code()));
-      response.set_error(std::string(reply.status().message()));
+      response.mutable_error()->set_code(static_cast<uint32_t>(reply.status().code()));
+      response.mutable_error()->set_message(std::string(reply.status().message()));
     }
     outgoing_.push_back(std::move(response));
     WriteNext();
@@ -435,6 +433,7 @@ void GrpcServer::AwaitEach() {
     Await<IncomingVote>(&Service::RequestRequestVote, /*pre_vote=*/false);
     Await<IncomingVote>(&Service::RequestPreVote, /*pre_vote=*/true);
     Await<IncomingCall<pb::AppendEntriesRequest, pb::AppendEntriesResponse>>(&Service::RequestAppendEntries, false);
+    Await<IncomingCall<pb::IdentifyRequest, pb::IdentifyResponse>>(&Service::RequestIdentify, false);
   }
   Await<IncomingCall<pb::TimeoutNowRequest, pb::TimeoutNowResponse>>(&Service::RequestTimeoutNow, false);
   Await<IncomingCall<pb::FetchEntriesRequest, pb::FetchEntriesResponse>>(&Service::RequestFetchEntries, false);

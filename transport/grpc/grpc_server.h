@@ -10,7 +10,7 @@
 #include <thread>
 
 #include "base/mutex.h"
-#include "proto/raftly_service.grpc.pb.h"
+#include "proto/raftly.grpc.pb.h"
 #include "raftly/advanced/transport.h"
 #include "transport/grpc/grpc_acceptor.h"
 #include "transport/grpc/grpc_credentials.h"
@@ -45,11 +45,11 @@ class GrpcServer {
   const GrpcAcceptor& acceptor() const { return acceptor_; }
 
  private:
-  // The service of raftly_service.proto. It passes messages as bytes, so that ParseRequest can limit their memory.
+  // The service of raftly.proto. It passes messages as bytes, so that ParseRequest can limit their memory.
   using Rpc = pb::RaftService;
-  using Service = Rpc::WithRawMethod_RequestVote<Rpc::WithRawMethod_PreVote<
-      Rpc::WithRawMethod_AppendEntries<Rpc::WithRawMethod_Replicate<Rpc::WithRawMethod_TimeoutNow<
-          Rpc::WithRawMethod_FetchEntries<Rpc::WithRawMethod_FetchSnapshot<Rpc::WithRawMethod_Join<Rpc::Service>>>>>>>>;
+  using Service = Rpc::WithRawMethod_RequestVote<Rpc::WithRawMethod_PreVote<Rpc::WithRawMethod_AppendEntries<
+      Rpc::WithRawMethod_Replicate<Rpc::WithRawMethod_TimeoutNow<Rpc::WithRawMethod_FetchEntries<
+          Rpc::WithRawMethod_FetchSnapshot<Rpc::WithRawMethod_Identify<Rpc::WithRawMethod_Join<Rpc::Service>>>>>>>>>;
   // The type of the functions that protoc generates to wait for the next call of one RPC method.
   using AwaitMethod = void (Service::*)(grpc::ServerContext*, grpc::ByteBuffer*,
                                         grpc::ServerAsyncResponseWriter<grpc::ByteBuffer>*, grpc::CompletionQueue*,

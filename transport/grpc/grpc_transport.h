@@ -1,4 +1,4 @@
-// The transport for production: Raft messages over gRPC (proto/raftly_service.proto).
+// The transport for production: Raft messages over gRPC (proto/raftly.proto).
 //
 //   GrpcTransport transport({.listen_address = ":7001", .peers = {{"node2", ":7002"}, {"node3", "host:7003"}}});
 //   absl::Status started = transport.Start(handler);

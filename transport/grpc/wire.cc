@@ -91,52 +91,66 @@ AnchorStatus DecodeAnchorStatus(pb::FetchEntriesResponse::AnchorStatus anchor) {
   }
 }
 
-// The following functions handle the fields that several messages have in common.
-template <class Message>
-void EncodeHeader(const MessageHeader& header, Message& message) {
+void EncodeHeader(const MessageHeader& header, pb::Header& message) {
   if (!header.cluster_id.empty()) message.set_cluster_id(header.cluster_id);
   if (!header.to.empty()) message.set_to(header.to);
   if (!header.incarnation.empty()) message.set_from_incarnation(header.incarnation);
   if (!header.to_incarnation.empty()) message.set_to_incarnation(header.to_incarnation);
-  if constexpr (requires { message.admission_keys(); }) {
-    for (const std::string& key : header.admission_keys) message.add_admission_keys(key);
-  }
-  if constexpr (requires { message.to_held_index(); }) {
-    message.set_to_held_term(header.to_held.term.value);
-    message.set_to_held_index(header.to_held.index.value);
-  }
-  if constexpr (requires { message.from_start(); }) message.set_from_start(header.run_id);
-  if constexpr (requires { message.wants_peer_info(); }) message.set_wants_peer_info(header.wants_peer_info);
+  message.set_from_run_id(header.run_id);
+  message.set_to_held_index(header.to_held.index.value);
+  message.set_to_held_term(header.to_held.term.value);
+  for (const std::string& key : header.admission_keys) message.add_admission_keys(key);
+  message.set_wants_peer_info(header.wants_peer_info);
 }
 
-template <class Message>
-MessageHeader DecodeHeader(Message& message) {
-  MessageHeader header{.cluster_id = std::move(*message.mutable_cluster_id()),
-                       .to = std::move(*message.mutable_to()),
-                       .incarnation = std::move(*message.mutable_from_incarnation()),
-                       .to_incarnation = std::move(*message.mutable_to_incarnation())};
-  if constexpr (requires { message.admission_keys(); }) {
-    header.admission_keys.assign(message.admission_keys().begin(), message.admission_keys().end());
-  }
-  if constexpr (requires { message.to_held_index(); })
-    header.to_held = {{message.to_held_term()}, {message.to_held_index()}};
-  if constexpr (requires { message.from_start(); }) header.run_id = message.from_start();
-  if constexpr (requires { message.wants_peer_info(); }) header.wants_peer_info = message.wants_peer_info();
+MessageHeader WithoutHeldEntry(MessageHeader header) {
+  header.to_held = {};
   return header;
 }
 
-template <class Message>
-void EncodePeerInfo(const std::optional<PeerInfo>& info, Message& message) {
-  if (!info) return;
-  message.set_incarnation(info->incarnation);
-  message.set_version(info->version);
-  message.set_start(info->run_id);
+MessageHeader DecodeHeader(pb::Header& message) {
+  return {.cluster_id = std::move(*message.mutable_cluster_id()),
+          .to = std::move(*message.mutable_to()),
+          .incarnation = std::move(*message.mutable_from_incarnation()),
+          .to_incarnation = std::move(*message.mutable_to_incarnation()),
+          .wants_peer_info = message.wants_peer_info(),
+          .admission_keys = {message.admission_keys().begin(), message.admission_keys().end()},
+          .run_id = message.from_run_id(),
+          .to_held = {.term = {message.to_held_term()}, .index = {message.to_held_index()}}};
 }
 
-template <class Message>
-std::optional<PeerInfo> DecodePeerInfo(const Message& message) {
+void EncodePeerInfo(const PeerInfo& info, pb::PeerInfo& message) {
+  message.set_incarnation(info.incarnation);
+  message.set_version(info.version);
+  message.set_run_id(info.run_id);
+}
+
+std::optional<PeerInfo> DecodePeerInfo(const pb::PeerInfo& message) {
   if (message.incarnation().empty()) return std::nullopt;
-  return PeerInfo{message.incarnation(), message.version(), message.start()};
+  return PeerInfo{message.incarnation(), message.version(), message.run_id()};
+}
+
+void EncodeMembership(const MembershipStatus& membership, pb::MembershipStatus& message) {
+  message.set_excluded_at(membership.excluded_at.value);
+  for (const NodeId& voter : membership.voters) message.add_voters(voter);
+  message.set_sender_is_clone(membership.sender_is_clone);
+  message.set_has_cluster(membership.has_cluster);
+  message.set_refusal(membership.refusal);
+}
+
+MembershipStatus DecodeMembership(const pb::MembershipStatus& message) {
+  return {.excluded_at = {message.excluded_at()},
+          .voters = {message.voters().begin(), message.voters().end()},
+          .sender_is_clone = message.sender_is_clone(),
+          .has_cluster = message.has_cluster(),
+          .refusal = message.refusal()};
+}
+
+static_assert(pb::DISK_SPACE_RESERVE == static_cast<int>(DiskSpace::kReserve) &&
+              pb::DISK_SPACE_NONE == static_cast<int>(DiskSpace::kNone));
+
+DiskSpace DecodeDiskSpace(pb::DiskSpace space) {
+  return pb::DiskSpace_IsValid(space) ? static_cast<DiskSpace>(space) : DiskSpace::kNone;
 }
 
 }  // namespace
@@ -149,7 +163,7 @@ pb::VoteRequest Encode(const VoteRequest& request) {
   message.set_last_log_term(request.last_log.term.value);
   message.set_pre_vote(request.pre_vote);
   message.set_leadership_transfer(request.leadership_transfer);
-  EncodeHeader(request.header, message);
+  EncodeHeader(request.header, *message.mutable_header());
   return message;
 }
 
@@ -159,45 +173,21 @@ absl::StatusOr<VoteRequest> Decode(pb::VoteRequest&& message) {
                      .last_log = {.term = {message.last_log_term()}, .index = {message.last_log_index()}},
                      .pre_vote = message.pre_vote(),
                      .leadership_transfer = message.leadership_transfer(),
-                     .header = DecodeHeader(message)};
-}
-
-// An inquiry travels as a pre-vote for term 0, which no implementation of Raft grants.
-pb::VoteRequest Encode(const IdentifyRequest& inquiry) {
-  return Encode(VoteRequest{.candidate = inquiry.from, .pre_vote = true, .header = inquiry.header});
-}
-
-absl::StatusOr<Request> DecodeVoteOrInquiry(pb::VoteRequest&& message) {
-  absl::StatusOr<VoteRequest> vote = Decode(std::move(message));
-  if (!vote.ok()) return vote.status();
-  if (!vote->pre_vote || vote->term) return Request(*std::move(vote));
-  return Request(IdentifyRequest{.from = std::move(vote->candidate), .header = std::move(vote->header)});
+                     .header = DecodeHeader(*message.mutable_header())};
 }
 
 pb::VoteResponse Encode(const VoteReply& reply) {
   pb::VoteResponse message;
   message.set_term(reply.term.value);
   message.set_vote_granted(reply.granted);
-  message.set_excluded_at(reply.excluded_at.value);
-  for (const NodeId& member : reply.members) message.add_members(member);
-  EncodePeerInfo(reply.peer_info, message);
-  message.set_candidate_is_clone(reply.candidate_is_clone);
-  message.set_has_cluster(reply.has_cluster);
-  message.set_is_empty(reply.is_empty);
-  message.set_refusal(reply.refusal);
+  EncodeMembership(reply.membership, *message.mutable_membership());
   return message;
 }
 
 absl::StatusOr<VoteReply> Decode(pb::VoteResponse&& message) {
   return VoteReply{.term = {message.term()},
                    .granted = message.vote_granted(),
-                   .excluded_at = {message.excluded_at()},
-                   .members = {message.members().begin(), message.members().end()},
-                   .peer_info = DecodePeerInfo(message),
-                   .candidate_is_clone = message.candidate_is_clone(),
-                   .has_cluster = message.has_cluster(),
-                   .is_empty = message.is_empty(),
-                   .refusal = message.refusal()};
+                   .membership = DecodeMembership(message.membership())};
 }
 
 pb::AppendEntriesRequest EncodeWithoutEntries(const AppendRequest& request) {
@@ -209,7 +199,7 @@ pb::AppendEntriesRequest EncodeWithoutEntries(const AppendRequest& request) {
   message.set_leader_commit(request.commit.value);
   message.set_leader_last_index(request.leader_last.value);
   message.set_applied_index(request.applied.value);
-  EncodeHeader(request.header, message);
+  EncodeHeader(request.header, *message.mutable_header());
   return message;
 }
 
@@ -230,7 +220,7 @@ absl::StatusOr<AppendRequest> Decode(pb::AppendEntriesRequest&& message) {
                        .entries = *std::move(entries),
                        .commit = {message.leader_commit()},
                        .leader_last = {message.leader_last_index()},
-                       .header = DecodeHeader(message),
+                       .header = DecodeHeader(*message.mutable_header()),
                        .applied = {message.applied_index()}};
 }
 
@@ -240,7 +230,7 @@ pb::AppendEntriesResponse Encode(const AppendReply& reply) {
   message.set_success(reply.success);
   message.set_conflict_term(reply.conflict_term.value);
   message.set_conflict_index(reply.conflict_index.value);
-  message.set_disk_full_level(static_cast<uint32_t>(reply.space));
+  message.set_disk_space(static_cast<pb::DiskSpace>(reply.space));
   message.set_features(reply.features);
   message.set_may_not_vote(!reply.may_vote);
   message.set_memory_limit(reply.memory_limit);
@@ -251,31 +241,30 @@ pb::AppendEntriesResponse Encode(const AppendReply& reply) {
   message.set_applied_index(reply.applied.value);
   message.set_apply_stalled(reply.apply_stalled);
   message.set_processing_time_ns(reply.processing_time.count());
-  EncodePeerInfo(reply.peer_info, message);
+  if (reply.peer_info) EncodePeerInfo(*reply.peer_info, *message.mutable_peer_info());
   return message;
 }
 
 absl::StatusOr<AppendReply> Decode(pb::AppendEntriesResponse&& message) {
-  return AppendReply{
-      .term = {message.term()},
-      .success = message.success(),
-      .conflict_term = {message.conflict_term()},
-      .conflict_index = {message.conflict_index()},
-      .space = static_cast<DiskSpace>(std::min(message.disk_full_level(), static_cast<uint32_t>(DiskSpace::kNone))),
-      .features = message.features(),
-      .may_vote = !message.may_not_vote(),
-      .peer_info = DecodePeerInfo(message),
-      .writing = message.writing(),
-      .processing_time = Duration(message.processing_time_ns()),
-      .memory_limit = message.memory_limit(),
-      .needed_snapshot = {message.needed_snapshot()},
-      .digest = {{message.digest_index()}, message.digest()},
-      .applied = {message.applied_index()},
-      .apply_stalled = message.apply_stalled()};
+  return AppendReply{.term = {message.term()},
+                     .success = message.success(),
+                     .conflict_term = {message.conflict_term()},
+                     .conflict_index = {message.conflict_index()},
+                     .space = DecodeDiskSpace(message.disk_space()),
+                     .features = message.features(),
+                     .may_vote = !message.may_not_vote(),
+                     .peer_info = DecodePeerInfo(message.peer_info()),
+                     .writing = message.writing(),
+                     .processing_time = Duration(message.processing_time_ns()),
+                     .memory_limit = message.memory_limit(),
+                     .needed_snapshot = {message.needed_snapshot()},
+                     .digest = {{message.digest_index()}, message.digest()},
+                     .applied = {message.applied_index()},
+                     .apply_stalled = message.apply_stalled()};
 }
 
-pb::SnapshotChunk Encode(const InstallSnapshotRequest& request) {
-  pb::SnapshotChunk message;
+pb::InstallSnapshotRequest Encode(const InstallSnapshotRequest& request) {
+  pb::InstallSnapshotRequest message;
   message.set_term(request.term.value);
   message.set_leader_id(request.leader);
   message.set_last_included_index(request.last_included.index.value);
@@ -285,11 +274,11 @@ pb::SnapshotChunk Encode(const InstallSnapshotRequest& request) {
   message.set_offset(request.offset);
   message.set_data(request.data.view().data(), request.data.size());
   message.set_crc(Checksum(request.data.view()));
-  EncodeHeader(request.header, message);
+  EncodeHeader(request.header, *message.mutable_header());
   return message;
 }
 
-absl::StatusOr<InstallSnapshotRequest> Decode(pb::SnapshotChunk&& message) {
+absl::StatusOr<InstallSnapshotRequest> Decode(pb::InstallSnapshotRequest&& message) {
   if (Checksum(message.data()) != message.crc()) {
     return absl::InvalidArgumentError(absl::StrCat("crc: does not match the data at offset ", message.offset()));
   }
@@ -300,12 +289,12 @@ absl::StatusOr<InstallSnapshotRequest> Decode(pb::SnapshotChunk&& message) {
       .offset = message.offset(),
       .size = message.total_size(),
       .data = Bytes(std::move(*message.mutable_data())),
-      .header = DecodeHeader(message),
+      .header = DecodeHeader(*message.mutable_header()),
       .stream = message.stream()};
 }
 
-pb::SnapshotResponse Encode(const InstallSnapshotReply& reply) {
-  pb::SnapshotResponse message;
+pb::InstallSnapshotResponse Encode(const InstallSnapshotReply& reply) {
+  pb::InstallSnapshotResponse message;
   message.set_term(reply.term.value);
   message.set_offset(reply.offset);
   message.set_installed(reply.installed);
@@ -313,7 +302,7 @@ pb::SnapshotResponse Encode(const InstallSnapshotReply& reply) {
   return message;
 }
 
-absl::StatusOr<InstallSnapshotReply> Decode(pb::SnapshotResponse&& message) {
+absl::StatusOr<InstallSnapshotReply> Decode(pb::InstallSnapshotResponse&& message) {
   return InstallSnapshotReply{.term = {message.term()},
                               .offset = message.offset(),
                               .installed = message.installed(),
@@ -324,13 +313,14 @@ pb::TimeoutNowRequest Encode(const TimeoutNowRequest& request) {
   pb::TimeoutNowRequest message;
   message.set_term(request.term.value);
   message.set_leader_id(request.leader);
-  EncodeHeader(request.header, message);
+  EncodeHeader(request.header, *message.mutable_header());
   return message;
 }
 
 absl::StatusOr<TimeoutNowRequest> Decode(pb::TimeoutNowRequest&& message) {
-  return TimeoutNowRequest{
-      .term = {message.term()}, .leader = std::move(*message.mutable_leader_id()), .header = DecodeHeader(message)};
+  return TimeoutNowRequest{.term = {message.term()},
+                           .leader = std::move(*message.mutable_leader_id()),
+                           .header = DecodeHeader(*message.mutable_header())};
 }
 
 pb::TimeoutNowResponse Encode(const TimeoutNowReply& reply) {
@@ -352,7 +342,7 @@ pb::FetchEntriesRequest Encode(const FetchEntriesRequest& request) {
   message.set_first_index(request.first.value);
   message.set_anchor_index(request.anchor.index.value);
   message.set_anchor_term(request.anchor.term.value);
-  EncodeHeader(request.header, message);
+  EncodeHeader(request.header, *message.mutable_header());
   return message;
 }
 
@@ -360,7 +350,7 @@ absl::StatusOr<FetchEntriesRequest> Decode(pb::FetchEntriesRequest&& message) {
   FetchEntriesRequest request{.from = std::move(*message.mutable_from()),
                               .first = {message.first_index()},
                               .anchor = {.term = {message.anchor_term()}, .index = {message.anchor_index()}},
-                              .header = DecodeHeader(message)};
+                              .header = DecodeHeader(*message.mutable_header())};
   if (!request.first) return absl::InvalidArgumentError("first_index: must not be 0");
   if (request.anchor.index < request.first) {
     return absl::InvalidArgumentError(
@@ -404,7 +394,7 @@ pb::FetchSnapshotRequest Encode(const FetchSnapshotRequest& request) {
   message.set_last_included_term(request.last_included.term.value);
   message.set_offset(request.offset);
   message.set_at_least_index(request.at_least.value);
-  EncodeHeader(request.header, message);
+  EncodeHeader(request.header, *message.mutable_header());
   return message;
 }
 
@@ -414,7 +404,7 @@ absl::StatusOr<FetchSnapshotRequest> Decode(pb::FetchSnapshotRequest&& message) 
       .at_least = {message.at_least_index()},
       .last_included = {.term = {message.last_included_term()}, .index = {message.last_included_index()}},
       .offset = message.offset(),
-      .header = DecodeHeader(message)};
+      .header = DecodeHeader(*message.mutable_header())};
 }
 
 pb::FetchSnapshotResponse Encode(const FetchSnapshotReply& reply) {
@@ -443,13 +433,14 @@ pb::ReadIndexRequest Encode(const ReadIndexRequest& request) {
   pb::ReadIndexRequest message;
   message.set_from(request.from);
   message.set_term(request.term.value);
-  EncodeHeader(request.header, message);
+  EncodeHeader(WithoutHeldEntry(request.header), *message.mutable_header());
   return message;
 }
 
 absl::StatusOr<ReadIndexRequest> Decode(pb::ReadIndexRequest&& message) {
-  return ReadIndexRequest{
-      .from = std::move(*message.mutable_from()), .term = {message.term()}, .header = DecodeHeader(message)};
+  return ReadIndexRequest{.from = std::move(*message.mutable_from()),
+                          .term = {message.term()},
+                          .header = DecodeHeader(*message.mutable_header())};
 }
 
 pb::ReadIndexResponse Encode(const ReadIndexReply& reply) {
@@ -477,7 +468,7 @@ pb::ForwardRequest Encode(const ForwardRequest& request) {
     added.set_frees_space(command.frees_space);
     added.set_features(command.features);
   }
-  EncodeHeader(request.header, message);
+  EncodeHeader(WithoutHeldEntry(request.header), *message.mutable_header());
   return message;
 }
 
@@ -488,7 +479,7 @@ absl::StatusOr<ForwardRequest> Decode(pb::ForwardRequest&& message) {
   ForwardRequest request{.from = std::move(*message.mutable_from()),
                          .commands = {},
                          .timeout = std::chrono::milliseconds(message.timeout_ms()),
-                         .header = DecodeHeader(message)};
+                         .header = DecodeHeader(*message.mutable_header())};
   request.commands.reserve(static_cast<size_t>(message.commands_size()));
   for (pb::ForwardedCommand& command : *message.mutable_commands()) {
     request.commands.push_back({std::move(*command.mutable_data()), command.frees_space(), command.features()});
@@ -524,20 +515,45 @@ absl::StatusOr<ForwardReply> Decode(pb::ForwardResponse&& message) {
   return reply;
 }
 
-// ---- Joining --------------------------------------------------------------------------------------------------------
+// ---- Identity and membership ---------------------------------------------------------------------------------------
+
+pb::IdentifyRequest Encode(const IdentifyRequest& request) {
+  pb::IdentifyRequest message;
+  message.set_from(request.from);
+  EncodeHeader(request.header, *message.mutable_header());
+  return message;
+}
+
+absl::StatusOr<IdentifyRequest> Decode(pb::IdentifyRequest&& message) {
+  return IdentifyRequest{.from = std::move(*message.mutable_from()), .header = DecodeHeader(*message.mutable_header())};
+}
+
+pb::IdentifyResponse Encode(const IdentifyReply& reply) {
+  pb::IdentifyResponse message;
+  EncodeMembership(reply.membership, *message.mutable_membership());
+  if (reply.peer_info) EncodePeerInfo(*reply.peer_info, *message.mutable_peer_info());
+  message.set_is_empty(reply.is_empty);
+  return message;
+}
+
+absl::StatusOr<IdentifyReply> Decode(pb::IdentifyResponse&& message) {
+  return IdentifyReply{.membership = DecodeMembership(message.membership()),
+                       .peer_info = DecodePeerInfo(message.peer_info()),
+                       .is_empty = message.is_empty()};
+}
 
 pb::JoinRequest Encode(const JoinRequest& request) {
   pb::JoinRequest message;
   message.set_from(request.from);
   message.set_address(request.address);
-  EncodeHeader(request.header, message);
+  EncodeHeader(request.header, *message.mutable_header());
   return message;
 }
 
 absl::StatusOr<JoinRequest> Decode(pb::JoinRequest&& message) {
   return JoinRequest{.from = std::move(*message.mutable_from()),
                      .address = std::move(*message.mutable_address()),
-                     .header = DecodeHeader(message)};
+                     .header = DecodeHeader(*message.mutable_header())};
 }
 
 pb::JoinResponse Encode(const JoinReply& reply) {

@@ -9,6 +9,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -27,7 +28,7 @@ struct MessageHeader {
   // The id that the sender expects the receiver's data directory to have, or empty if unknown. Used to detect that the
   // directory was replaced.
   std::string to_incarnation = {};
-  bool wants_peer_info = false;  // asks the receiver to set `peer_info` in its AppendReply or VoteReply
+  bool wants_peer_info = false;  // asks the receiver to set `peer_info` in its AppendReply or IdentifyReply
   // Secret keys that prove that the sender is a cluster member. They are needed if the receiver's log does not list the
   // sender yet (raft/membership/admission.h).
   std::vector<std::string> admission_keys = {};
@@ -48,6 +49,26 @@ struct PeerInfo {
   bool operator==(const PeerInfo&) const = default;
 };
 
+// What a node tells the sender of a VoteRequest or an IdentifyRequest about that sender's place in the cluster.
+struct MembershipStatus {
+  // The sender may have been removed: the configuration at this log index is committed and does not list it. 0 if there
+  // is nothing to report. The report counts only if this configuration is newer than the last one that lists the
+  // sender. An older one may date from before the sender joined.
+  Index excluded_at = {};
+  // The remaining fields are for RaftNode; RaftCore ignores them.
+  //
+  // Tells a lagging sender who the voters are, so that it can accept requests from newly added ones. It needs this only
+  // until it has a committed admission key, the usual proof of membership (raft/membership/admission.h). Set only for a
+  // member that gets no vote. During a membership change, both old and new voters are listed.
+  std::set<NodeId> voters = {};
+  // The sender must shut down: at its configured address, another process with the same data directory has answered.
+  bool sender_is_clone = false;
+  bool has_cluster = false;  // a veto: the replying node has a cluster, so an empty sender must not bootstrap another
+  std::string refusal = {};  // if not empty, that cluster rejects the sender for this reason, and the reply has no term
+
+  bool operator==(const MembershipStatus&) const = default;
+};
+
 // Asks for a vote. A pre-vote only asks whether the receiver would vote for the candidate in `term`, and changes
 // neither the receiver's term nor its vote.
 struct VoteRequest {
@@ -63,37 +84,10 @@ struct VoteRequest {
   bool operator==(const VoteRequest&) const = default;
 };
 
-// Asks a peer what it thinks of the sender, without any effect on either. The answer tells whether the address leads to
-// the expected node, and whether the sender was removed or is a clone. A candidate learns the same, so the answer is a
-// VoteReply, without a term or a vote. With MessageHeader::wants_peer_info, it only says who the peer is.
-struct IdentifyRequest {
-  NodeId from;
-  MessageHeader header = {};
-
-  bool operator==(const IdentifyRequest&) const = default;
-};
-
 struct VoteReply {
   Term term;  // the voter's current term
   bool granted = false;
-  // Tells the candidate that it may have been removed: the configuration at this log index is committed and does not
-  // list it. 0 if there is nothing to report. The report counts only if this configuration is newer than the last one
-  // that lists the candidate. An older one may date from before the candidate joined.
-  Index excluded_at = {};
-  // Tells a lagging candidate who the voters are, so that it can accept requests from newly added ones. The candidate
-  // needs this only until it has a committed admission key, the usual proof of membership
-  // (raft/membership/admission.h). Set only if the vote is rejected and the candidate is a member. During a membership
-  // change, both old and new voters are listed. Learners are never listed.
-  std::set<NodeId> members = {};
-  std::optional<PeerInfo> peer_info = {};  // set if the request has MessageHeader::wants_peer_info
-  // True if the candidate is a duplicate of a running node and must shut down. The voter has called the candidate's
-  // configured address, and a different process answered with the candidate's data directory id.
-  bool candidate_is_clone = false;
-  // The remaining fields tell a node without a cluster id whether it may bootstrap a cluster. RaftCore ignores them.
-  bool has_cluster = false;  // the voter has a cluster id
-  bool is_empty = false;     // the voter has neither a cluster id nor a log
-  // If not empty, the voter's cluster rejects the sender for this reason, and the reply has no term.
-  std::string refusal = {};
+  MembershipStatus membership = {};
 
   bool operator==(const VoteReply&) const = default;
 };
@@ -327,6 +321,24 @@ struct ForwardReply {
   bool operator==(const ForwardReply&) const = default;
 };
 
+// Asks a peer what it knows about the sender, and changes neither node's term, vote or log. The reply also shows that
+// the address leads to the expected node.
+struct IdentifyRequest {
+  NodeId from;
+  MessageHeader header = {};
+
+  bool operator==(const IdentifyRequest&) const = default;
+};
+
+struct IdentifyReply {
+  MembershipStatus membership = {};
+  // Set, instead of the other fields, for a member that asks with MessageHeader::wants_peer_info.
+  std::optional<PeerInfo> peer_info = {};
+  bool is_empty = false;  // the replying node has neither a cluster id nor a log, which ends its veto
+
+  bool operator==(const IdentifyReply&) const = default;
+};
+
 // A new node asks a member to add it to the cluster. `header.incarnation` is the id of its data directory.
 struct JoinRequest {
   NodeId from;
@@ -348,7 +360,7 @@ using Request =
     std::variant<VoteRequest, AppendRequest, InstallSnapshotRequest, ReadIndexRequest, ForwardRequest,
                  TimeoutNowRequest, FetchEntriesRequest, FetchSnapshotRequest, IdentifyRequest, JoinRequest>;
 using Reply = std::variant<VoteReply, AppendReply, InstallSnapshotReply, ReadIndexReply, ForwardReply, TimeoutNowReply,
-                           FetchEntriesReply, FetchSnapshotReply, JoinReply>;
+                           FetchEntriesReply, FetchSnapshotReply, IdentifyReply, JoinReply>;
 
 // Returns the node from which the request claims to come.
 inline const NodeId& SenderOf(const Request& request) {
@@ -371,9 +383,23 @@ inline Term TermOfReply(const Reply& reply) {
   };
   return std::visit(term_of, reply);
 }
-// Whether a VoteReply answers the request.
+// Whether the reply to the request has a MembershipStatus.
 inline bool IsVoteOrIdentify(const Request& request) {
   return std::holds_alternative<VoteRequest>(request) || std::holds_alternative<IdentifyRequest>(request);
+}
+// Returns the reply to `request` that says nothing but `membership`. Requires: IsVoteOrIdentify(request).
+inline Reply ReplyWith(const Request& request, MembershipStatus membership) {
+  if (std::holds_alternative<VoteRequest>(request)) return VoteReply{.membership = std::move(membership)};
+  return IdentifyReply{.membership = std::move(membership)};
+}
+// Returns null if the reply has no MembershipStatus.
+inline const MembershipStatus* MembershipOf(const Reply& reply) {
+  if (const auto* vote = std::get_if<VoteReply>(&reply)) return &vote->membership;
+  if (const auto* identify = std::get_if<IdentifyReply>(&reply)) return &identify->membership;
+  return nullptr;
+}
+inline MembershipStatus* MembershipOf(Reply& reply) {
+  return const_cast<MembershipStatus*>(MembershipOf(std::as_const(reply)));
 }
 inline const MessageHeader& HeaderOf(const Request& request) {
   return std::visit([](const auto& any) -> const MessageHeader& { return any.header; }, request);

@@ -112,7 +112,7 @@ TEST(LostDataDirectory, ARestartDoesNotRestoreTheRightToVote) {
 
 // ---- §6, hashicorp/raft #524: a removed server that does not know of its removal ------------------------------------
 
-Reply DeniedAsRemoved(uint64_t term) { return VoteReply{.term = Term{term}, .excluded_at = Index{3}}; }
+Reply DeniedAsRemoved(uint64_t term) { return VoteReply{.term = Term{term}, .membership = {.excluded_at = Index{3}}}; }
 
 DrivenNode LeaderOfTwo(const Protections& protections) {
   auto a = Leader({.log = "1:1 1:2=ab/abc 1:3=ab", .protections = protections});

@@ -20,7 +20,9 @@ DrivenNode FollowerWithMembers(const std::string& members, bool committed = true
 
 void TimeOutAndHearOfExclusion(DrivenNode& a, uint64_t index) {
   a.TimeOut();
-  a.AnswerFrom("c", VoteReply{.term = Term{1}, .excluded_at = Index{index}});
+  const MembershipStatus excluded{.excluded_at = Index{index}};
+  const bool campaigns = a.core().role() == Role::kPreCandidate;
+  a.AnswerFrom("c", campaigns ? Reply(VoteReply{.term = Term{1}, .membership = excluded}) : IdentifyReply{excluded});
 }
 
 TEST(Removal, VotersAndLearnersLearnOfItAndFallSilent) {
@@ -55,7 +57,7 @@ TEST(Removal, IsReportedOnlyOnceItIsCommitted) {
     const VoteRequest pre_vote{.term = {2}, .candidate = "c", .pre_vote = true};
     for (const Request& request : {Request(IdentifyRequest{.from = "c"}), Request(pre_vote)}) {
       const auto reply = a.Ask(request);
-      EXPECT_EQ(std::get<VoteReply>(reply.value()).excluded_at, Index{committed ? 3u : 0u});
+      EXPECT_EQ(MembershipOf(reply.value())->excluded_at, Index{committed ? 3u : 0u});
     }
   }
 }

@@ -142,10 +142,8 @@ void CoreChecker::CheckAnswer(const Answer& answer) {
   Require(!asked.empty(), "answered an unknown request, or answered twice");
   if (asked.empty() || !answer.reply) return;
   const Request& request = asked.mapped();
-  if (std::holds_alternative<IdentifyRequest>(request)) {
-    const auto* reply = std::get_if<VoteReply>(&*answer.reply);
-    return Require(reply != nullptr && !reply->granted, "Identify must get a VoteReply without a vote");
-  }
+  if (std::holds_alternative<IdentifyRequest>(request))
+    return Require(std::holds_alternative<IdentifyReply>(*answer.reply), "the reply does not fit the request");
   const auto* vote = std::get_if<VoteRequest>(&request);
   Require((vote != nullptr) == std::holds_alternative<VoteReply>(*answer.reply), "the reply does not fit the request");
   if (!violation_.empty()) return;

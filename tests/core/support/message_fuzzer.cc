@@ -208,6 +208,8 @@ Reply MessageFuzzer::AnyReply(const Call& call) {
   if (Chance(5)) return AnyReadIndexReply();
   if (std::holds_alternative<ReadIndexRequest>(call.request)) return AnyReadIndexReply();
   if (std::holds_alternative<VoteRequest>(call.request)) return AnyVoteReply();
+  if (std::holds_alternative<IdentifyRequest>(call.request))
+    return IdentifyReply{.membership = {Chance(100) ? AnyIndex() : Index{}}};
   if (std::holds_alternative<TimeoutNowRequest>(call.request)) {
     return TimeoutNowReply{.term = TermOfAReply(), .campaigns = Chance(700)};
   }
@@ -215,7 +217,7 @@ Reply MessageFuzzer::AnyReply(const Call& call) {
 }
 
 Reply MessageFuzzer::AnyVoteReply() {
-  return VoteReply{.term = TermOfAReply(), .granted = Chance(700), .excluded_at = Chance(10) ? AnyIndex() : Index{}};
+  return VoteReply{.term = TermOfAReply(), .granted = Chance(700), .membership = {Chance(10) ? AnyIndex() : Index{}}};
 }
 
 Reply MessageFuzzer::AnyAppendReply() {

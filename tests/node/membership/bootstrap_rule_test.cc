@@ -12,7 +12,7 @@ using namespace std::chrono_literals;
 
 class BootstrapRuleTest : public ::testing::Test {
  protected:
-  void Answers(const NodeId& peer, const VoteReply& reply) {
+  void Answers(const NodeId& peer, const IdentifyReply& reply) {
     now_ += 1ms;
     rule_.OnReply(peer, reply, now_, now_);
   }
@@ -33,9 +33,9 @@ TEST_F(BootstrapRuleTest, WaitsForEveryPeerButNotForever) {
 }
 
 TEST_F(BootstrapRuleTest, RefusalSuspendsTheVoteUntilAllVetoesEnd) {
-  Answers("b", {.has_cluster = true, .refusal = "no member"});
-  Answers("b", {.has_cluster = true});  // the node was added
-  Answers("c", {.has_cluster = true});
+  Answers("b", {.membership = {.has_cluster = true, .refusal = "no member"}});
+  Answers("b", {.membership = {.has_cluster = true}});  // the node was added
+  Answers("c", {.membership = {.has_cluster = true}});
   Answers("b", {.is_empty = true});
   EXPECT_TRUE(rule_.vote_suspended());
   EXPECT_THAT(rule_.BlockedBy(now_ + 1h), ::testing::ElementsAre("c"));
@@ -44,18 +44,18 @@ TEST_F(BootstrapRuleTest, RefusalSuspendsTheVoteUntilAllVetoesEnd) {
 }
 
 TEST_F(BootstrapRuleTest, LateInitialMemberKeepsItsVoteAndIsNotReportedAtOnce) {
-  Answers("b", {.has_cluster = true});
+  Answers("b", {.membership = {.has_cluster = true}});
   EXPECT_FALSE(rule_.vote_suspended());
   EXPECT_THAT(rule_.BlockedBy(now_), ::testing::IsEmpty());
 }
 
 TEST_F(BootstrapRuleTest, OvertakenAnswerDoesNotEndAVeto) {
-  Answers("b", {.has_cluster = true});
-  rule_.OnReply("b", {.is_empty = true}, /*asked_at=*/now_ - 1ms, now_ + 1ms);
+  Answers("b", {.membership = {.has_cluster = true}});
+  rule_.OnReply("b", IdentifyReply{.is_empty = true}, /*asked_at=*/now_ - 1ms, now_ + 1ms);
   EXPECT_FALSE(rule_.MayBootstrap(now_ + 1h));
 }
 
-TEST_F(BootstrapRuleTest, UnlistedNodeObjectsOnlyToItsAddresseeAndUntilItIsWiped) {
+TEST_F(BootstrapRuleTest, UnlistedNodeVetoesOnlyItsAddresseeAndUntilItIsWiped) {
   now_ += 1h;
   Calls("z", {.cluster_id = "old", .to = "b", .incarnation = UniqueId(1, 1)});
   EXPECT_TRUE(rule_.MayBootstrap(now_));

@@ -69,7 +69,7 @@ TEST(SecondCluster, FailedFirstCallsDoNotCountAsAnswers) {
   a.transport.peers = [&](const Request& request, ReplyFn reply) {
     EXPECT_TRUE(std::holds_alternative<IdentifyRequest>(request));
     if (a.loop.Now() < resolved_at) return reply(absl::UnavailableError("its address is being looked up"));
-    reply(Reply(VoteReply{.has_cluster = true}));
+    reply(ReplyWith(request, {.has_cluster = true}));
   };
   ASSERT_TRUE(a.node.Start().ok());
   a.loop.Advance(10s);
@@ -80,7 +80,7 @@ TEST(SecondCluster, FailedFirstCallsDoNotCountAsAnswers) {
 TEST(SecondCluster, EmptyNodeThatKnowsALeaderDoesNotAskToBeAdded) {
   FaultyFiles files;
   ScriptedNode a(EmptyNodeWith({"b", "c"}), files);
-  a.transport.peers = [](const Request&, ReplyFn reply) { reply(Reply(VoteReply{.has_cluster = true})); };
+  a.transport.peers = [](const Request& request, ReplyFn reply) { reply(ReplyWith(request, {.has_cluster = true})); };
   ASSERT_TRUE(a.node.Start().ok());
   const AppendRequest heartbeat{
       .term = Term{3}, .leader = "b", .leader_last = Index{99}, .header = {.cluster_id = UniqueId(1, 1), .to = "a"}};
@@ -103,7 +103,7 @@ TEST(SecondCluster, SoleInitialMemberVetoesACandidateEvenBeforeItsElection) {
                         [&](absl::StatusOr<Reply> reply) { answer = std::move(reply); });
     a.loop.Advance(wait);
     ASSERT_EQ(answer.status(), absl::OkStatus());
-    EXPECT_TRUE(std::get<VoteReply>(*answer).has_cluster);
+    EXPECT_TRUE(std::get<VoteReply>(*answer).membership.has_cluster);
   }
 }
 
