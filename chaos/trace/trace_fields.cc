@@ -33,7 +33,7 @@ struct Content {
     fields.Set(field::kTerm, m.term.value);
     fields.Set(field::kLast, {m.last_log.index.value, m.last_log.term.value});
   }
-  void operator()(const IdentifyRequest&) const { (*this)(VoteRequest{.pre_vote = true}); }
+  void operator()(const IdentifyRequest&) const { fields.Set(field::kKind, "identify"); }
   void operator()(const AppendRequest& m) const {
     fields.Set(field::kKind, m.entries.empty() ? "heartbeat" : "append");
     fields.Set(field::kTerm, m.term.value);
@@ -70,7 +70,7 @@ struct Content {
     fields.Set(field::kKind, "forward");
     fields.Set(field::kCommands, m.commands.size());
   }
-  void operator()(const IdentifyReply&) const { (*this)(VoteReply{}); }
+  void operator()(const IdentifyReply&) const { fields.Set(field::kKind, "identified"); }
   void operator()(const JoinRequest&) const { fields.Set(field::kKind, "join"); }
   void operator()(const JoinReply& m) const { fields.Set(field::kKind, m.refusal.empty() ? "joined" : "not_joined"); }
   void operator()(const VoteReply& m) const {

@@ -39,19 +39,16 @@ const REQUESTS: Record<string, [name: string, family: Family]> = {
   vote: ["RequestVote", "vote"],
   append: ["AppendEntries", "append"],
   heartbeat: ["Heartbeat", "heartbeat"],
+  identify: ["Identify", "other"],
 };
 const REFUSALS = ["not_granted", "mismatch", "refused"];
 
-// A node that starts asks its peers what they know about its data directory. That request is a pre-vote for term 0.
-const isStartupCheck = ({ kind, term }: TraceEvent<"sent">) => kind === "pre_vote" && term === 0;
-
 export function lookOf({ event, request }: Sent): MessageLook {
   const { kind } = request ?? event;
-  const isCheck = isStartupCheck(request ?? event);
-  const [name, family] = isCheck ? ["Startup check", "other" as const] : (REQUESTS[kind] ?? [kind, "other" as const]);
+  const [name, family] = REQUESTS[kind] ?? [kind, "other" as const];
   if (event.kind === "refused") return { name: "Error", family: "other", accepts: false };
   if (!request) return { name, family };
-  return { name: `${name} reply`, family, accepts: isCheck || !REFUSALS.includes(event.kind) };
+  return { name: `${name} reply`, family, accepts: !REFUSALS.includes(event.kind) };
 }
 
 // `labels` are the texts of the message's entries. An append whose entries the picture leaves out looks like a heartbeat.
@@ -64,7 +61,7 @@ export function markOf(message: Sent, labels: string[]): Mark {
     return { text: accepts ? yes : no, tone: family === "other" ? family : accepts ? "yes" : "no" };
   }
   if (family === "vote") return { text: event.kind === "pre_vote" ? "pre-vote?" : "vote?", tone: family };
-  if (family === "other") return { text: isStartupCheck(event) ? "?" : name.replaceAll("_", " "), tone: family };
+  if (family === "other") return { text: event.kind === "identify" ? "?" : name.replaceAll("_", " "), tone: family };
   if (labels.length === 0) return { text: "♥", tone: "heartbeat" };
   return { text: labels.length > 1 ? `${labels.length} entries` : labels[0]!, tone: "append" };
 }

@@ -184,7 +184,7 @@ describe("a message", () => {
   });
 
   it("does not look like an election if it is a check at startup", () =>
-    expect(lookOf({ event: send(0, 1, { kind: "pre_vote", term: 0 }), request: undefined }).family).toBe("other"));
+    expect(lookOf({ event: send(0, 1, { kind: "identify" }), request: undefined }).family).toBe("other"));
 });
 
 describe("a click on a node", () => {
