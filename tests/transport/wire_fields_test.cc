@@ -26,10 +26,9 @@ const Entries kEntries = {{{301}, {4}, EntryType::kConfig, Bytes("members")}};
 const PeerInfo kPeer{"directory", "0.1.0", 77};
 
 TEST(WireFields, OfRequestsSurviveEncoding) {
-  MessageHeader header{"cluster", "n2", "from", "to", true, {"key1", "key2"}, 77};
+  const MessageHeader header{"cluster", "n2", "from", "to", true, {"key1", "key2"}, 77, {{2}, {100}}};
   ExpectAllFieldsSurvive(ReadIndexRequest{"n1", {7}, header});
   ExpectAllFieldsSurvive(ForwardRequest{"n1", {{"delete", true, 4}}, std::chrono::seconds(5), header});
-  header.to_held = {{2}, {100}};
   ExpectAllFieldsSurvive(VoteRequest{{7}, "n1", kAt, true, true, header});
   ExpectAllFieldsSurvive(AppendRequest{{7}, "n1", kAt, kEntries, {299}, {310}, header, /*probe=*/false, {298}});
   ExpectAllFieldsSurvive(InstallSnapshotRequest{{7}, "n1", kAt, 9, 14, Bytes("chunk"), header, 5});

@@ -103,11 +103,6 @@ void EncodeHeader(const MessageHeader& header, pb::Header& message) {
   message.set_wants_peer_info(header.wants_peer_info);
 }
 
-MessageHeader WithoutHeldEntry(MessageHeader header) {
-  header.to_held = {};
-  return header;
-}
-
 MessageHeader DecodeHeader(pb::Header& message) {
   return {.cluster_id = std::move(*message.mutable_cluster_id()),
           .to = std::move(*message.mutable_to()),
@@ -433,7 +428,7 @@ pb::ReadIndexRequest Encode(const ReadIndexRequest& request) {
   pb::ReadIndexRequest message;
   message.set_from(request.from);
   message.set_term(request.term.value);
-  EncodeHeader(WithoutHeldEntry(request.header), *message.mutable_header());
+  EncodeHeader(request.header, *message.mutable_header());
   return message;
 }
 
@@ -468,7 +463,7 @@ pb::ForwardRequest Encode(const ForwardRequest& request) {
     added.set_frees_space(command.frees_space);
     added.set_features(command.features);
   }
-  EncodeHeader(WithoutHeldEntry(request.header), *message.mutable_header());
+  EncodeHeader(request.header, *message.mutable_header());
   return message;
 }
 
