@@ -68,8 +68,7 @@ absl::Status AdoptOn(const std::shared_ptr<FileSystem>& files, const NodeOptions
     if (options.join || options.members.size() > 1)
       return absl::InvalidArgumentError(
           "Adopt bootstraps a cluster of one node: name only this node in the option members, and let the others join "
-          "with "
-          "empty directories");
+          "with empty directories");
     const absl::StatusOr<bool> has_files = HasStateFiles(*files, options.directory);
     if (!has_files.ok()) return has_files.status();
     if (!*has_files)

@@ -188,4 +188,25 @@ end_pod 2
 end_pod 1
 await has_members 0 0
 await holds 0
+
+echo 'the steps of docs/operations/containers.md restore a backup'
+ask 0 /api/snapshot -f -o "$home/raftly.snap"
+ask 0 /keys/kept -f -X DELETE >/dev/null
+end_pod 0
+rm -rf "$home"/raftly-?{,.log}
+RAFTLY_RESTORE=$home/raftly-0/backup.snap begin_pod 0
+await logged 0 'waiting for a cluster'
+cp "$home/raftly.snap" "$home/raftly-0/backup.snap"
+touch "$home/raftly-0/begins"
+crash 0
+RAFTLY_RESTORE=$home/raftly-0/backup.snap begin_pod 0
+await is_ready 0
+end_pod 0
+begin_pod 0
+rm "$home/raftly-0/backup.snap"
+scale 3
+begin_pod 1
+begin_pod 2
+await has_members 2 '0 1 2'
+await holds 2
 echo 'passed'

@@ -39,7 +39,8 @@ struct NodeOptions {
   std::map<NodeId, std::string> members = {};
 
   // Set this for a node that joins a running cluster, or that replaces its lost directory. `members` then needs this
-  // node and at least one running member. The node asks to be added until it has once become a member (§6).
+  // node and at least one running member. The node asks to be added until it has once become a member (§6). Set it
+  // on the initial members too after their first start, so that none votes again after the loss of its directory.
   bool join = false;
   // Whether this node, while it leads, adds every node that asks. Without TLS, anyone who reaches its port may ask. If
   // this is false, the application adds each node with Node::AddMember.

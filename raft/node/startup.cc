@@ -39,9 +39,8 @@ absl::Status CheckNotBootstrappedAlone(const NodeConfig& config, FileSystem& fil
     return absl::FailedPreconditionError(
         config.data_dir +
         ": holds a cluster that this node has bootstrapped alone, but now the node is given peers or told to join; to "
-        "be in "
-        "one cluster with the others, move the directory away; to keep its data instead, stop and empty all other "
-        "nodes, start this node without peers and without joining, and let the others join it "
+        "be in one cluster with the others, move the directory away; to keep its data instead, stop and empty all "
+        "other nodes, start this node without peers and without joining, and let the others join it "
         "(docs/operations/recovery.md#several-clusters)");
   }
   if (!config.restored_node_refuses_peers || !log.base.index ||

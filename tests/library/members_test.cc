@@ -193,6 +193,23 @@ TEST_F(Membership, WipedNodeDoesNotElectALeaderThatLacksAnAcknowledgedWrite) {
   EXPECT_EQ(Text("c"), written_);
 }
 
+// b has never seen the directory of c. Without `join`, the two would elect b.
+TEST_F(Membership, JoinAtEveryLaterStartProtectsAnInitialMemberThatStartedLate) {
+  SetMembers({"a", "b", "c"});
+  for (const NodeId id : {"a", "b"}) Start(id);
+  Write("first");
+  Stop("b");
+  Start("c");
+  Write("acknowledged");
+  StopAll();
+  std::filesystem::remove_all(Path("c"));
+  for (const NodeId id : {"a", "b", "c"}) options(id).join = true;
+  for (const NodeId id : {"b", "c"}) Start(id);
+  EXPECT_FALSE(node("b").Read([] {}, 10 * defaults_.election_timeout).ok());
+  Start("a");
+  EXPECT_EQ(Text("b"), written_);
+}
+
 TEST_F(Membership, LeadershipMovesToTheChosenVoter) {
   StartCluster({"a", "b", "c"});
   const NodeId target = Follower();
