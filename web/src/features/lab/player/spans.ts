@@ -78,7 +78,11 @@ export function messagesOf(history: History, details: Details, step: Step, span:
       return asked !== undefined && !event.down && (asked.tone !== "heartbeat" || matters);
     }
     if (event.kind === "pre_vote") return details.votes && tone === "vote" && step.kind === "campaign";
-    return tone === "heartbeat" ? details.heartbeats : tone === "vote" ? details.votes : !["identify", "join"].includes(event.kind);
+    return tone === "heartbeat"
+      ? details.heartbeats
+      : tone === "vote"
+        ? details.votes
+        : !["identify", "join"].includes(event.kind);
   };
   // A message has no room for the value of a write.
   const keyOf = (entry: LogEntry) => {
