@@ -53,6 +53,15 @@ struct Turn {
 
 void Pause() { client::SleepUntil(Clock::now() + kLockPollInterval, {}); }
 
+// Like std::async, but nobody has to join the thread.
+template <class Function>
+auto InBackground(Function function) {
+  std::packaged_task task(std::move(function));
+  auto result = task.get_future();
+  std::thread(std::move(task)).detach();
+  return result;
+}
+
 template <class T>
 bool IsReady(const std::future<T>& result) {
   return result.wait_for(Clock::duration::zero()) == std::future_status::ready;
@@ -230,7 +239,7 @@ class Keeper {
       Hold();
     }
     const int exit_status = acquired.ok() || !command_.Runs() ? 0 : report_(CommandDidNotRun(acquired));
-    const std::future<void> released = std::async(std::launch::async, [this] { Release(); });
+    const std::future<void> released = InBackground([this] { Release(); });
     if (released.wait_for(kMaxReleaseWait) != std::future_status::ready) LeaveCapturedOutput();
     if (exit_status != 0) command_.Tell({.exit_status = exit_status});
     released.wait();
@@ -250,8 +259,7 @@ class Keeper {
     if (!held.ok()) return held.status();
     held_ = *std::move(held);
     entry_.emplace(client_, options_.key, lease_, report_);
-    turn_ = std::async(std::launch::async,
-                       [this, holder = command_.Describe()] { return entry_->AwaitTurn(holder, options_.wait); });
+    turn_ = InBackground([this, holder = command_.Describe()] { return entry_->AwaitTurn(holder, options_.wait); });
     while (turn_.wait_for(kLockPollInterval) != std::future_status::ready) {
       if (absl::Status status = CheckStillWaiting(); !status.ok()) return status;
     }
@@ -269,7 +277,7 @@ class Keeper {
   }
 
   void Hold() {
-    key_loss_ = std::async(std::launch::async, [this] { entry_->AwaitLoss(); });
+    key_loss_ = InBackground([this] { entry_->AwaitLoss(); });
     while (CommandRuns() && !IsReady(key_loss_) && !TimeForTerm()) Pause();
     if (command_.Runs()) EndCommand();
     // Programs outside the group have got no signal. The lease often still exists, and then continues to cover them.
@@ -302,6 +310,7 @@ class Keeper {
   void Release() {
     if (lease_ == 0) return;
     const absl::Status revoked = client_.RevokeLease(lease_);
+    held_.reset();
     if (revoked.ok() || absl::IsNotFound(revoked)) return;
     report_(absl::UnavailableError(
         absl::StrCat("lease ", lease_, " may block the lock until it expires: ", revoked.message())));
