@@ -10,7 +10,7 @@ usage() {
 Usage: bench/measure.sh PART [ARGUMENT...]
 
   load [JSON_FILE]          throughput and latency, beside etcd if installed
-  etcd [JSON_FILE]          the comparison of the README; builds etcd with Go
+  etcd [OPTION...]          the comparison of the README; builds etcd with Go
   library [IN_FLIGHT...]    CPU time per command of the library, in 3 processes
   failover [TIMES]          time from kill -9 of the leader to the next write
   rolling [ROUNDS]          longest wait of a client in a rolling restart
