@@ -14,7 +14,8 @@ void ForEachInParallel(size_t n, const std::function<void(size_t)>& part) {
     for (size_t i = next++; i < n; i = next++) part(i);
   };
   std::vector<std::thread> helpers;
-  const size_t threads = std::min<size_t>(std::thread::hardware_concurrency(), n);
+  // Asking for the number of processors reads a file.
+  const size_t threads = n < 2 ? n : std::min<size_t>(std::thread::hardware_concurrency(), n);
   try {
     for (size_t i = 1; i < threads; ++i) helpers.emplace_back(work);
   } catch (const std::system_error&) {

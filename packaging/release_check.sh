@@ -99,8 +99,9 @@ step_sim() {
 
 step_conformance() { make conformance DEEP=1; }
 step_exhaustive() {
-  tools/build.sh release "$(nproc)" lab_test storage_test
+  tools/build.sh release "$(nproc)" lab_test recovery_test storage_test
   build/release/bin/lab_test --gtest_filter='Exhaustive*'
+  build/release/bin/recovery_test --gtest_filter='Exhaustive*'
   build/release/bin/storage_test --gtest_filter='Exhaustive*'
 }
 step_hostile() {

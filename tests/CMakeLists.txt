@@ -13,8 +13,8 @@ endif()
 # These programs keep a processor busy. All others mostly wait, for timeouts, disks and other processes. tools/test.sh
 # runs one computing program per processor, and several waiting programs beside them.
 set(computing_programs application_test chaos_test core_test disk_application_test failed_syncs_test fuzz_test lab_test
-                       mutations_test python_adapter_test restores_test runner_test scenarios_test slow_links_test
-                       sql_simulation_test storage_test style_test)
+                       mutations_test python_adapter_test recovery_test restores_test runner_test scenarios_test
+                       slow_links_test sql_simulation_test storage_test style_test)
 
 # These programs are not optimized at all, which compiles faster still. The linker also gives their copies of templates
 # to the code under test, so a program that computes much would lose more time than it saves.
@@ -108,8 +108,8 @@ endfunction()
 set(folders core chaos chaos/runner scenarios)
 # Some tests in the other folders watch and disturb processes with means that only Linux has.
 if(CMAKE_SYSTEM_NAME STREQUAL Linux)
-  list(APPEND folders base env storage node transport library server lab bench cluster compatibility examples fuzz
-                      mutations packaging style tla)
+  list(APPEND folders base env storage recovery node transport library server lab bench cluster compatibility examples
+                      fuzz mutations packaging style tla)
 endif()
 foreach(folder IN LISTS folders)
   add_subdirectory(${folder})

@@ -47,19 +47,39 @@ bool CompleteTornBatch(SimDisk& undamaged, const wal::RecoveredLog& log, const w
   return true;
 }
 
-// An intact entry shows the term of the entry before it if no damage lies between the two, or if an earlier entry of
-// the same term is intact too.
+// Returns the offsets of the intact records of a segment, without those that lie between two damaged places with no
+// intact marker between them. Recovery cannot always tell these from bytes inside a value.
+std::set<uint64_t> FindUsableRecords(SimDisk& disk, SimDisk& undamaged, const wal::RecoveredSegment& segment) {
+  std::set<uint64_t> usable, since_damage;
+  bool follows_damage = false;
+  ForEachRecord(undamaged, segment, [&](const wal::Record& record, uint64_t at, uint64_t end) {
+    if (!disk.IsIntact(segment.path, at, end)) {
+      since_damage.clear();
+      follows_damage = true;
+      return;
+    }
+    since_damage.insert(at);
+    if (std::holds_alternative<wal::Marker>(record)) follows_damage = false;
+    if (!follows_damage) usable.merge(since_damage);
+  });
+  usable.merge(since_damage);
+  return usable;
+}
+
+// A usable entry shows the term of the entry before it if no damage lies between the two, or if an earlier entry of the
+// same term is usable too.
 std::set<LogPosition> FindCopies(SimDisk& disk, SimDisk& undamaged, const wal::RecoveredLog& log) {
   std::set<LogPosition> copies;
-  std::map<Term, Index> first_intact;
+  std::map<Term, Index> first_usable;
   for (const wal::RecoveredSegment& segment : log.segments) {
+    const std::set<uint64_t> usable = FindUsableRecords(disk, undamaged, segment);
     std::map<Index, uint64_t> offsets;  // of the entries in this segment so far
     ForEachRecord(undamaged, segment, [&](const wal::Record& record, uint64_t at, uint64_t end) {
       const auto* entry = std::get_if<wal::EntryView>(&record);
       if (entry == nullptr) return;
       offsets[entry->index] = at;
-      if (!disk.IsIntact(segment.path, at, end)) return;
-      const bool term_is_shown = first_intact.emplace(entry->term, entry->index).first->second < entry->index;
+      if (!usable.contains(at)) return;
+      const bool term_is_shown = first_usable.emplace(entry->term, entry->index).first->second < entry->index;
       // The first entry of a segment follows the position in the segment's header.
       const auto previous = offsets.find(entry->index - 1);
       if (term_is_shown || disk.IsIntact(segment.path, previous == offsets.end() ? 0 : previous->second, end))
@@ -67,6 +87,31 @@ std::set<LogPosition> FindCopies(SimDisk& disk, SimDisk& undamaged, const wal::R
     });
   }
   return copies;
+}
+
+// Returns what the readable sectors of raft.end show. The node's code gets no read errors here, so that a mistake in
+// its handling of them cannot hide itself.
+wal::RecordedEnd ReadableEnd(SimDisk& disk, const std::string& directory) {
+  const std::string path = wal::LogEndPath(directory);
+  const absl::StatusOr<std::string> whole = disk.Read(path);
+  if (!absl::IsDataLoss(whole.status())) return *wal::ReadLogEnd(disk, directory);
+  std::string bytes = disk.Contents().at(path);
+  for (uint64_t at = 0; at < bytes.size(); at += SimDisk::kSectorBytes) {
+    if (!disk.ReadPart(path, at, 1).ok()) bytes[at] = static_cast<char>(~bytes[at]);
+  }
+  SimDisk readable({}, 0);
+  readable.Put(path, bytes);
+  wal::RecordedEnd end = *wal::ReadLogEnd(readable, directory);
+  end.damage = whole.status();
+  return end;
+}
+
+// Whether the log is damaged after the last position that raft.end shows.
+bool IsDamagedAfter(const wal::LogEnd& shown, SimDisk& disk, const wal::RecoveredLog& log) {
+  return std::ranges::any_of(log.segments, [&](const wal::RecoveredSegment& segment) {
+    const uint64_t from = segment.sequence == shown.sequence ? shown.offset : 0, to = segment.recovery.end;
+    return segment.sequence >= shown.sequence && from < to && !disk.IsIntact(segment.path, from, to);
+  });
 }
 
 Index NewestIntactSnapshot(SimDisk& disk, const std::string& directory, bool needs_state) {
@@ -87,7 +132,7 @@ SurvivingData FindSurvivingData(SimDisk& disk, const std::string& directory) {
   const auto files = disk.UndamagedContents();
   for (const auto& [path, contents] : files) undamaged.Put(path, contents);
   const std::optional<wal::LogEnd> true_end = wal::ReadLogEnd(undamaged, directory)->newest;
-  const wal::RecordedEnd found_end = *wal::ReadLogEnd(disk, directory);
+  const wal::RecordedEnd found_end = ReadableEnd(disk, directory);
   const bool has_bad_sector = std::any_of(files.begin(), files.end(), [&](const auto& file) {
     return file.first.ends_with(".wal") && absl::IsDataLoss(disk.Read(file.first).status());
   });
@@ -102,8 +147,10 @@ SurvivingData FindSurvivingData(SimDisk& disk, const std::string& directory) {
     log = wal::RecoverLog(undamaged, directory, {});
   if (!log.ok()) return data;  // only if a protection is off
   const std::string& last_segment = log->segments.back().path;
-  if (!found_end.damage.ok() && !disk.IsIntact(last_segment, 0, wal::kMarkerRecordBytes + wal::kSegmentRecordBytes))
-    data.end_is_unknown = true;
+  if (!data.end_is_unknown && !found_end.damage.ok()) {
+    data.end_is_unknown = !disk.IsIntact(last_segment, 0, wal::kMarkerRecordBytes + wal::kSegmentRecordBytes) ||
+                          IsDamagedAfter(*found_end.newest, disk, *log);
+  }
   data.base = log->contents.base;
   for (const Entry& entry : log->contents.entries) data.log.push_back(entry.position());
   const std::set<LogPosition> copies = FindCopies(disk, undamaged, *log);

@@ -19,7 +19,8 @@ struct SurvivingData {
   // cannot notice that, so the run is outside the fault model.
   bool loss_is_invisible = false;
   // True if nothing proves where the log ends: raft.end has no valid record, or it is damaged and a sector of the log
-  // is unreadable or the last segment's header is damaged. The node may then give up its vote.
+  // is unreadable, the last segment's header is damaged, or damage after the position that raft.end still shows may
+  // hide a vote. The node may then give up its vote.
   bool end_is_unknown = false;
   Index snapshot;             // the last index in the newest intact snapshot
   Index snapshot_with_state;  // the same, among the snapshots that need no files of a DiskStateMachine

@@ -149,9 +149,12 @@ FaultInjector::Fault FaultInjector::TearTail(int node, const Entry& entry, size_
   RAFTLY_CHECK(kept < record.size(), "a torn record must be shorter than the whole record");
   const std::string before = ReadLog(harness_, node);
   const size_t end = EndOfRecords(before);
+  std::string written;
+  wal::AppendMarker(written, {.offset = end, .synced_to = end});  // as in every batch
+  written.append(record, 0, kept);
   std::string after = before;
-  after.resize(std::max(before.size(), end + record.size()));
-  after.replace(end, kept, record, 0, kept);
+  after.resize(std::max(before.size(), end + wal::kMarkerRecordBytes + record.size()));
+  after.replace(end, written.size(), written);
   return Overwrite(
       absl::StrCat("torn write of ", kept, " bytes at offset ", end, " on the disk of ", harness_.id(node)), node,
       before, after);

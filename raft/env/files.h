@@ -88,7 +88,8 @@ class FileSystem {
   virtual absl::StatusOr<FileInfo> Stat(const std::string& /*path*/) { return absl::UnimplementedError("stat"); }
   // Describes the disk that holds `path`.
   virtual absl::StatusOr<SpaceInfo> Space(const std::string& /*path*/) { return absl::UnimplementedError("space"); }
-  // Asks the operating system to forget its cached copy of a file, so that the next read reaches the disk.
+  // Asks the operating system to forget its cached copy of a file, so that the next read reaches the disk. macOS
+  // offers no way to do that.
   virtual void DropCache(const std::string& /*path*/) {}
   // Makes sure that overwriting a future file of the directory needs no free space. Returns false if that is
   // impossible.

@@ -29,7 +29,11 @@ class DiskFaults : public ::testing::Test {
     settings_.protections = ProtectionsUnderTest();
     settings_.members_may_change = settings_.has_cluster_id = true;
   }
-  void TearDown() override { EXPECT_EQ(safety_checker_.violation(), ""); }
+  void TearDown() override {
+    const std::string& violation = safety_checker_.violation();
+    EXPECT_TRUE(expected_violation_.empty() ? violation.empty() : violation.find(expected_violation_) != violation.npos)
+        << violation;
+  }
 
   void Start() {
     cluster_ = std::make_unique<KvCluster>(scheduler_, safety_checker_, settings_, 1, nullptr);
@@ -105,6 +109,18 @@ class DiskFaults : public ::testing::Test {
       if (path.ends_with(".snap")) cluster_->DamageFile(node, Damage::kDeleted, path, 0);
     }
   }
+  // Destroys the newest record in the follower's raft.end, and the copy in the other one. Returns the position that the
+  // file still shows, which is two batches before the end.
+  uint64_t LoseTheRecordsOfTwoBatches() {
+    Start();
+    PutKeys(5);
+    cluster_->Crash(follower_, SimDisk::Crash::kPower);
+    const auto read = [&] { return wal::ReadLogEnd(cluster_->disk(follower_), Directory(follower_)).value(); };
+    const uint64_t newest = read().slot * wal::kLogEndSlotBytes, older = wal::kLogEndSlotBytes - newest;
+    for (const uint64_t at : {newest, older + wal::kLogEndHeadBytes})
+      cluster_->DamageFile(follower_, Damage::kFlippedBit, wal::LogEndPath(Directory(follower_)), at);
+    return read().newest->offset;
+  }
   void ExpectNoLeaderWithoutTheIntactCopy() {
     cluster_->Start(follower_);
     cluster_->Start(other_);
@@ -151,6 +167,7 @@ class DiskFaults : public ::testing::Test {
   SimScheduler scheduler_{1};
   SafetyChecker safety_checker_{scheduler_, SimCluster::Ids(3)};
   std::unique_ptr<KvCluster> cluster_;
+  std::string expected_violation_;
   int leader_ = 0, follower_ = 0, other_ = 0;
 };
 
@@ -212,6 +229,35 @@ TEST_F(DiskFaults, ANodeWithACorruptLogAndNoRecordOfItsEndReturnsAsANewIncarnati
   ExpectNoLeaderWithoutTheIntactCopy();
   ExpectAllRecover();
   EXPECT_TRUE(IsLaterIncarnation(cluster_->status(follower_).incarnation, before));
+}
+
+TEST_F(DiskFaults, NodeMayGiveUpItsVoteAfterDamageBeyondTheLastShownPosition) {
+  const uint64_t first_record = LoseTheRecordsOfTwoBatches() + wal::kMarkerRecordBytes;
+  cluster_->DamageFile(follower_, Damage::kFlippedBit, wal::FirstSegmentPath(Directory(follower_)), first_record);
+  cluster_->Start(follower_);
+  EXPECT_TRUE(RunUntil([&] { return cluster_->lost_directory(follower_); }));
+  ExpectAllRecover();
+}
+
+// The node reads one damage, and the checker finds another: before the position that raft.end still shows.
+TEST_F(DiskFaults, CheckerReportsAVoteThatIsGivenUpWithoutNeed) {
+  const uint64_t shown = LoseTheRecordsOfTwoBatches();
+  const std::string log = wal::FirstSegmentPath(Directory(follower_));
+  cluster_->DamageFile(follower_, Damage::kFlippedBit, log, shown + wal::kMarkerRecordBytes);
+  cluster_->Start(follower_);
+  for (const uint64_t at : {shown + wal::kMarkerRecordBytes, shown - 1})
+    cluster_->disk(follower_).Inflict(Damage::kFlippedBit, log, at);
+  RunFor(1s);
+  expected_violation_ = "gives up its vote, although";
+}
+
+TEST_F(DiskFaults, CheckerReportsAnAbandonedRepair) {
+  Start();
+  PutKeys(5);
+  StartRepairWithoutPeers("key2");
+  cluster_->node(follower_).Abort(absl::DataLossError("planted"));
+  RunFor(1s);
+  expected_violation_ = "gives up, although intact copies exist";
 }
 
 TEST_F(DiskFaults, LosingTheLastWriteAndItsRecordLeavesTheFaultModel) {

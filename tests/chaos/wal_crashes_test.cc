@@ -1,5 +1,5 @@
-// Runs the real log on the simulated disk. The power fails during a batch, and sometimes during the next starts. Then
-// one file may be damaged. The log may need its peers afterwards, but must never lose acknowledged data in silence.
+// Runs the real log on the simulated disk. A batch is interrupted, and sometimes the next starts too. Then the power
+// fails, and one file may be damaged. The log may need its peers, but must never lose acknowledged data in silence.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -20,14 +20,18 @@ const WalOptions kSmallLog{.reserve_bytes = 4096, .low_water_bytes = 4096, .segm
 
 class PowerFailures {
  public:
-  PowerFailures(uint64_t seed, DiskSettings settings) : random_(seed * 7919), disk_(settings, seed) {
-    WriteUntilThePowerFails();
-    disk_.Fail(SimDisk::Crash::kPower);
-    while (random_.Chance(250)) {
-      disk_.BeginCrash(random_.Below(8));
+  enum class Also { kNothing, kKillsAndDiskErrors };
+
+  PowerFailures(uint64_t seed, DiskSettings settings, Also also = Also::kNothing)
+      : random_(seed * 7919), disk_(settings, seed), only_power_(also == Also::kNothing) {
+    WriteUntilInterrupted();
+    EndProcess();
+    while (random_.Chance(only_power_ ? 250 : 500)) {
+      InterruptAfter(random_.Below(only_power_ ? 8 : 4));
       Open().status().IgnoreError();
-      disk_.Fail(SimDisk::Crash::kPower);
+      EndProcess();
     }
+    disk_.Fail(SimDisk::Crash::kPower);
   }
 
   // Prefers the end of the log, and the heads and copies in raft.end.
@@ -61,7 +65,21 @@ class PowerFailures {
                        static_cast<char>('a' + index.value % 26));
   }
 
-  void WriteUntilThePowerFails() {
+  // After so many syncs, the process dies, or its next write or sync fails.
+  void InterruptAfter(uint64_t syncs) {
+    if (only_power_ || random_.Chance(330)) return disk_.BeginCrash(syncs);
+    const auto fail = [this, write = random_.Chance(500)] { write ? disk_.FailNextWrite() : disk_.FailNextSync(); };
+    if (syncs == 0) return fail();
+    disk_.SetObserver([fail, syncs](SimDisk::Seen, uint64_t) mutable {
+      if (--syncs == 0) fail();
+    });
+  }
+  void EndProcess() {
+    disk_.SetObserver(nullptr);
+    disk_.Fail(only_power_ || random_.Chance(250) ? SimDisk::Crash::kPower : SimDisk::Crash::kProcess);
+  }
+
+  void WriteUntilInterrupted() {
     const std::unique_ptr<Wal> log = Open().value().log;
     LogPosition last{Term{1}, Index{}};
     for (uint64_t left = 2 + random_.Below(10); left-- > 0;) {
@@ -72,7 +90,7 @@ class PowerFailures {
         ++last.index;
         entry = {last.index, last.term, EntryType::kNormal, Bytes(CommandAt(last.index))};
       }
-      if (left == 0) disk_.BeginCrash(random_.Below(3));
+      if (left == 0) InterruptAfter(random_.Below(3));
       if (log->Reserve(Wal::MaxEncodedSize(state, entries)).ok() && log->Append(state, entries).ok() &&
           log->Sync().ok())
         acknowledged_ = last;
@@ -81,6 +99,7 @@ class PowerFailures {
 
   Random random_;
   SimDisk disk_;
+  const bool only_power_;
   LogPosition acknowledged_;
 };
 
@@ -97,13 +116,47 @@ TEST(WalCrashes, PowerFailuresAloneNeedNoPeerAndCauseNoWarning) {
   }
 }
 
-TEST(WalCrashes, OneDamagedFileAfterPowerFailuresLosesNothingInSilence) {
-  for (uint64_t seed = 1; seed <= kRuns && !HasFailure(); ++seed) {
-    PowerFailures run(seed, {});
+void ExpectNoSilentLoss(PowerFailures::Also also) {
+  for (uint64_t seed = 1; seed <= kRuns && !::testing::Test::HasFailure(); ++seed) {
+    PowerFailures run(seed, {}, also);
     run.DamageOneFile();
     const absl::StatusOr<Wal::OpenResult> opened = run.Open();
     EXPECT_TRUE(opened.ok() ? run.HasAllAcknowledgedData(*opened) : absl::IsDataLoss(opened.status()))
         << "seed " << seed << ": " << opened.status();
+  }
+}
+
+TEST(WalCrashes, OneDamagedFileAfterPowerFailuresLosesNothingInSilence) {
+  ExpectNoSilentLoss(PowerFailures::Also::kNothing);
+}
+
+TEST(WalCrashes, OneDamagedFileAfterKillsAndDiskErrorsLosesNothingInSilence) {
+  ExpectNoSilentLoss(PowerFailures::Also::kKillsAndDiskErrors);
+}
+
+// The record of an interrupted batch is only in the cache, so the other record is the newest durable one.
+TEST(WalCrashes, StartSparesTheNewestDurableRecordOfTheEnd) {
+  for (uint64_t seed = 0; seed < 1000 && !HasFailure(); ++seed) {
+    SimDisk disk({.damaged_permille = 0}, seed);
+    const auto open = [&] { return Wal::Open(disk, "d", {.reserve_bytes = 4096, .low_water_bytes = 16384}); };
+    const std::unique_ptr<Wal> log = open().value().log;
+    const auto store = [&](uint64_t index) {
+      const Entries entries{{{index}, {1}, EntryType::kNormal, Bytes(std::string(3000, 'x'))}};
+      return log->Reserve(4000).ok() && log->Append(HardState{{1}}, entries).ok() && log->Sync().ok();
+    };
+    ASSERT_TRUE(store(1) && store(2) && store(3));
+    const uint64_t acknowledged_end = log->stats().end;
+    const bool is_killed = seed % 2 == 0;
+    is_killed ? disk.BeginCrash(/*syncs=*/1) : disk.SetObserver([&](auto, auto) { disk.FailNextSync(); });
+    ASSERT_FALSE(store(4));
+    disk.SetObserver(nullptr);
+    disk.Fail(SimDisk::Crash::kProcess);
+    disk.FailNextWrite();
+    ASSERT_FALSE(open().ok());
+    disk.Fail(SimDisk::Crash::kPower);
+    disk.Inflict(SimDisk::Damage::kShortened, "d/raft.wal", acknowledged_end - 10);
+    const absl::StatusOr<Wal::OpenResult> opened = open();
+    EXPECT_TRUE(opened.ok() ? opened->entries.size() >= 3 : absl::IsDataLoss(opened.status())) << "seed " << seed;
   }
 }
 

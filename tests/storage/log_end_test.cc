@@ -226,6 +226,22 @@ TEST_F(LogEndTest, RecordWithDamagedPaddingStillCoversTheLastBatch) {
   ExpectRepairUpTo(3);
 }
 
+TEST_F(LogEndTest, OldEntryThatLandsAfterTheEndIsNoTruncation) {
+  WriteAndCrash(3);
+  const std::string old = Record(E(2, 1, std::string(1000, 'x')));
+  const uint64_t end = wal::ReadLogEnd(files_, kDirectory)->newest->offset;
+  files_.Put(kLog, files_.Contents(kLog).replace(end, old.size(), old));
+  EXPECT_EQ(Open(files_, options_).entries.size(), 3u);
+}
+
+TEST_F(LogEndTest, OldEntryThatLandsOnTheLastOneDoesNotShortenTheLog) {
+  WriteAndCrash(4);
+  const std::string old = std::string(100, '?') + Record(E(2, 1, std::string(1000, 'x')));
+  const uint64_t end = wal::ReadLogEnd(files_, kDirectory)->newest->offset;
+  files_.Put(kLog, files_.Contents(kLog).replace(end - old.size(), old.size(), old));
+  ExpectRepairUpTo(4);
+}
+
 TEST_F(LogEndTest, SegmentOfWhichNoBlockIsReadableIsRepaired) {
   struct Unreadable : FaultyFiles {
     absl::StatusOr<std::string> ReadPart(const std::string& path, uint64_t offset, uint64_t size) override {
@@ -280,6 +296,15 @@ TEST_F(BatchCopyTest, TornBatchIsPutBack) {
   files_.capacity = 0;
   ExpectOpensWithoutWarning(3);
   EXPECT_TRUE(files_.Durable(kLog) == whole);
+}
+
+TEST_F(BatchCopyTest, UnreadablePaddingDoesNotHideTheCopy) {
+  WriteAndCrash(3);
+  files_.unreadable[kEndFile] = NewestSlot() + wal::kLogEndSlotBytes - 1;
+  TearLastBatch();
+  const auto opened = Open(files_, options_);
+  EXPECT_EQ(opened.entries.size(), 3u);
+  EXPECT_FALSE(opened.end_damage.ok());
 }
 
 TEST_F(BatchCopyTest, TornCopyIsNoDamage) {

@@ -92,6 +92,7 @@ class FaultyFiles : public FileSystem {
     for (const auto& [name, node] : nodes_) used += node->current.size();
     if (used > capacity) return absl::ResourceExhaustedError("replace: No space left on device");
     Put(path, std::string(contents));
+    unreadable.erase(path);
     return absl::OkStatus();
   }
   absl::StatusOr<std::string> ReadPart(const std::string& path, uint64_t offset, uint64_t size) override {

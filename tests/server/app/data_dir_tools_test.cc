@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "raft/storage/wal/wal.h"
+#include "raft/storage/wal/wal_record.h"
 #include "server/app/remedy.h"
 #include "tests/support/faulty_files.h"
 
@@ -121,7 +122,9 @@ TEST_F(DataDirToolsTest, RecoverLeavesCorruptLogUnchanged) {
 TEST_F(DataDirToolsTest, InspectReportsWhetherPeersCanRepairCorruptLog) {
   Log({.term = {4}}, {{.index = {1}, .term = {4}, .data = Bytes(std::string("first"))}});
   std::string log = files_.Contents("d/raft.wal");
-  files_.Put("d/raft.wal", log + log);  // corrupts the log by repeating it, so that each record is still intact
+  std::string marker;
+  wal::AppendMarker(marker, {.offset = log.size(), .synced_to = log.size()});
+  files_.Put("d/raft.wal", log + marker + log);  // a batch that repeats the log, so that each record is still intact
   EXPECT_THAT(Look().text, HasSubstr("not possible from peers"));
   files_.Put("d/raft.wal", log);
   Log({.term = {5}}, {{.index = {2}, .term = {5}, .data = Bytes(std::string("second"))}});
