@@ -338,7 +338,8 @@ class Shrinker {
   }
 
   // Some violations disappear whenever an operation is removed. If many operations remain, tries to replace them all
-  // with a few new ones, at random times in the last second before the violation. Such runs are cheap.
+  // with a few new ones, at their times or at random times in the last second before the violation. Such runs are
+  // cheap.
   void TryNewOperations() {
     if (shrunk_.checker == kProgress.name) return;
     // Leave a little for the later passes.
@@ -351,7 +352,7 @@ class Shrinker {
       std::vector<PlannedOperation> plan(kFewOperations);
       for (PlannedOperation& one : plan) {
         one = failure_.operations[random.Below(failure_.operations.size())];
-        one.at = random.Between(std::max<Duration>(end - 1s, 0s), end) / 1ms * 1ms;
+        if (shrunk_.runs % 2 == 0) one.at = random.Between(std::max<Duration>(end - 1s, 0s), end) / 1ms * 1ms;
       }
       std::ranges::stable_sort(plan, {}, &PlannedOperation::at);
       const auto change = [&](Experiment& smaller) {
