@@ -86,11 +86,8 @@ NodeConfig MakeNodeConfig(const NodeOptions& options) {
     config.first_members = MembersOf(options);
   }
   config.core.timings = {.election_timeout = options.election_timeout, .heartbeat = options.heartbeat};
-  config.members_may_change = true;
   config.address_form = AddressFormOf(options);
-  config.needs_introduction = true;
   config.accepts_joins = options.accept_joins;
-  config.forward = true;
   config.version = RAFTLY_VERSION;
   config.core.limits.bytes_in_memory = options.log_cache_bytes;
   // Some disk space is set aside for recovering from a full disk. The log gets three quarters, to store the commands

@@ -12,7 +12,6 @@
 #include "library/backup.h"
 #include "library/directory.h"
 #include "library/host.h"
-#include "library/joiner.h"
 #include "library/leadership_watch.h"
 #include "library/logging/node_logger.h"
 #include "library/metrics.h"
@@ -23,6 +22,7 @@
 #include "raft/adapter/user_code.h"
 #include "raft/membership/membership_steps.h"
 #include "raft/node/change_checks.h"
+#include "raft/node/joiner.h"
 #include "raft/state/errors.h"
 #include "raft/storage/node_id.h"
 #include "raft/storage/partial_backup.h"
@@ -297,8 +297,13 @@ absl::Status RunningNode::Open() {
   state_lock_ = *std::move(lock);
   raft_ = std::make_unique<RaftNode>(MakeNodeConfig(options_), host_.EnvironmentWith(host_.transport()), *machine_,
                                      &observers_);
-  if (options_.join)
-    joiner_ = std::make_unique<Joiner>(options_, *raft_, host_.EnvironmentWith(host_.transport()), log_);
+  if (options_.join) {
+    const auto warn = [this](const NodeId& asked, const std::string& reason) {
+      log_.Warn("not a member of the cluster yet: retrying to join", {{"cluster", asked}, {"reason", reason}});
+    };
+    joiner_ = std::make_unique<Joiner>(Joiner::Config{options_.id, options_.directory, options_.members, warn}, *raft_,
+                                       host_.EnvironmentWith(host_.transport()));
+  }
   if (absl::Status status = raft_->Start(); !status.ok()) return status;
   started_ = true;
   RemoveMarkerOfNewState(*host_.files(), options_.directory).IgnoreError();  // The next start repeats it.

@@ -90,9 +90,11 @@ step_asan() { make test PRESET=asan; }
 step_tsan() { make test PRESET=tsan; }
 step_mutants() { make mutants; }
 
-# The commit chooses the seeds, so each release tries new ones, and a second run tries the same.
 step_sim() {
-  local first=$(((100 + 0x$(git rev-parse HEAD | cut -c 1-4)) * 10000 + 1))
+  # The seeds depend only on the version, so those of a tag have run before it is published.
+  local major minor patch
+  IFS=. read -r major minor patch <<<"$version"
+  local first=$(((10000 + major * 10000 + minor * 100 + patch) * 10000 + 1))
   echo "Seeds $first to $((first + 9999))"
   make sim SEEDS="$first-$((first + 9999))"
 }

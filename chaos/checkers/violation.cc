@@ -178,6 +178,8 @@ constexpr KindOfViolation kKindsOfViolation[] = {
     {Violation::kNodeStaysDown, properties::kLiveness, "liveness: {node} is down"},
     {Violation::kNodeStaysBehind, properties::kLiveness,
      "liveness: {node} did not catch up to index {index} although all faults had ended"},
+    {Violation::kNodeNeverJoins, properties::kLiveness,
+     "liveness: {node} is a member, but still asks to join although all faults have ended"},
     {Violation::kStreamStopsNode, properties::kLiveness,
      "liveness: a snapshot for a peer or a backup has stopped {node}: {detail}"},
     {Violation::kStreamCausesElection, properties::kLiveness,

@@ -148,6 +148,7 @@ struct Violation {
     kEmptyNodesNeverBootstrap,
     kNodeStaysDown,
     kNodeStaysBehind,
+    kNodeNeverJoins,
     kStreamStopsNode,
     kStreamCausesElection,
     kStreamPausesWrites,

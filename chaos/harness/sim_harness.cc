@@ -17,7 +17,7 @@ constexpr Duration kPollInterval = 200us;
 constexpr Actor kDirector = 0;
 
 Settings SettingsOf(const HarnessOptions& options) {
-  Settings settings;
+  Settings settings = TextbookSettings();
   settings.nodes = options.nodes;
   settings.timings = options.timings;
   settings.protections = options.protections;

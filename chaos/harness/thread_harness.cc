@@ -96,7 +96,7 @@ ThreadHarness::ThreadHarness(const HarnessOptions& options, Timeline& timeline)
       clock_("harness"),
       began_(clock_.Now()),
       inbox_(std::make_shared<Inbox>()),
-      cluster_(ids(), MakeDirectory()) {
+      cluster_(ids(), MakeDirectory(), TextbookConfig()) {
   cluster_.SetSeed(Mix64(options.seed));
   for (int node = 0; node < size(); ++node) {
     machines_.push_back(std::make_unique<Machine>(*this, node));

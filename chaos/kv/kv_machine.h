@@ -25,6 +25,8 @@ class KvMachine : public RawStateMachine {
 
   std::string Apply(const Entry& entry) override { return last_result_ = store_.Apply(entry); }
   Format format() const override { return store_.format(); }
+  Traits traits() const override { return store_.traits(); }
+  uint64_t memory_bytes() const override { return store_.memory_bytes(); }
   std::optional<uint64_t> running_digest() const override { return store_.running_digest(); }
   bool FreesSpace(std::string_view command) const override { return store_.FreesSpace(command); }
   std::unique_ptr<StateExporter> Save() override { return store_.Save(); }

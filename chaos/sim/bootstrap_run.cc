@@ -193,7 +193,6 @@ class BootstrapRun {
     Note(host, host.starts_alone ? "starts without peers" : "starts");
     const uint64_t number = processes_.size() + 1;
     NodeConfig config{.core = {.self = host.id},
-                      .members_may_change = true,
                       .new_admission_key = [number, keys = uint64_t{0}]() mutable { return UniqueId(number, ++keys); },
                       .data_dir = "data",
                       .fresh_ids = {UniqueId(Mix64(number), number), UniqueId(Mix64(~number), number)},

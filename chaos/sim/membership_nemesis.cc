@@ -80,6 +80,11 @@ void MembershipNemesis::Reconcile() {
       cluster_.LoseDirectory(node);
       cluster_.Start(node);
     }
+    // An operator gives a node new contacts only if none of the old ones can help it.
+    if (is_member && cluster_.IsJoining(node) && !cluster_.HasUsableContact(node) && cluster_.leader() >= 0) {
+      cluster_.Crash(node, SimDisk::Crash::kProcess);
+      cluster_.Start(node);
+    }
     if (is_member && cluster_.lost_directory(node)) Replace(node);
     // If a node's data directory was replaced by an outdated copy, the leader removes the node from the cluster and
     // then adds it again. Do not shut the node down in between.

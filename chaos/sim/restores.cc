@@ -41,6 +41,7 @@ absl::StatusOr<SnapshotHeader> LoadNewestSnapshot(SimDisk& disk, const std::stri
 // A rejected vote and an IdentifyReply are harmless. A node that has no cluster id yet gives them to anybody.
 bool IsAcceptance(const absl::StatusOr<Reply>& reply) {
   if (!reply.ok()) return false;
+  if (const auto* join = std::get_if<JoinReply>(&*reply)) return join->refusal.empty();
   const auto* vote = std::get_if<VoteReply>(&*reply);
   return vote != nullptr ? vote->granted : !std::holds_alternative<IdentifyReply>(*reply);
 }

@@ -167,8 +167,6 @@ void ChooseDiskTimeout(Settings& settings, Random random) {
   if (random.Chance(250)) settings.limits.disk_timeout = random.Between(500ms, 2s) + 3 * settings.disks.sync_high;
 }
 
-void ChooseForwarding(Settings& settings, Random random) { settings.forward = random.Chance(600); }
-
 void ChooseFalsePeerFailures(Settings& settings, Random random) {
   if (random.Chance(350)) settings.faults.push_back(Fault::kFalsePeerFailure);
 }
@@ -263,7 +261,6 @@ void ChooseBandwidth(Settings& settings, Random random, BandwidthMode mode) {
 // than half a minute, because simulated minutes are expensive.
 void ChooseLongPause(Settings& settings, Random random) {
   if (settings.complex_clients == 0 || settings.nodes < 3) return;
-  settings.forward = true;
   settings.long_pause = ProfileOf(settings).retry_window + random.Between(10s, 20s);
   if (random.Chance(50)) {
     // Keep the number of other faults about as low as in a short run. A crash would end the pause.
@@ -315,7 +312,6 @@ Settings SettingsOf(uint64_t seed, MembershipChangeMode changing, BandwidthMode 
   ChooseClients(settings, random);
   ChooseFaults(settings, random);
   ChooseSlowDisks(settings, random);
-  settings.members_may_change = settings.has_cluster_id = true;
   ChooseSnapshots(settings, random);
   ChooseMemory(settings, random);
   ChooseRetries(settings, Random(Mix64(seed ^ 0x5e5510)));
@@ -324,7 +320,7 @@ Settings SettingsOf(uint64_t seed, MembershipChangeMode changing, BandwidthMode 
   ChooseDiskTimeout(settings, Random(Mix64(seed ^ 0xd15cfa7)));
   ChooseFalsePeerFailures(settings, Random(Mix64(seed ^ 0xfa15e)));
   ChooseDiskDamage(settings, Random(Mix64(seed ^ 0xbad5ec7)));
-  ChooseForwarding(settings, Random(Mix64(seed ^ 0xf0a3a2d)));
+  settings.join_contacts = Random(Mix64(seed ^ 0xf0a3a2d)).Chance(500) ? 1 : 2;
   if (!small) ChooseCopies(settings, Random(Mix64(seed ^ 0xc091e5)));
   if (!small) ChooseBackups(settings, Random(Mix64(seed ^ 0xbac4c9)));
   ChooseTransfers(settings, Random(Mix64(seed ^ 0x4a4d0e)));
@@ -415,7 +411,7 @@ std::string ToString(const Settings& settings) {
           ? absl::StrCat(settings.limits.bytes_in_memory, " bytes of log in memory, ")
           : std::string(),
       settings.clients, " clients on ", settings.keys, " keys, ",
-      settings.forward ? "followers forward requests, " : "", settings.retries ? "clients may repeat writes, " : "",
+      settings.forward ? "" : "only the leader serves clients, ", settings.retries ? "clients may repeat writes, " : "",
       settings.complex_clients > 0
           ? absl::StrCat(settings.complex_clients, " of the clients may use complex requests, ")
           : std::string(),

@@ -89,9 +89,11 @@ struct Settings {
   int spares = 0;       // extra nodes that may join later; a value above 0 enables random membership changes
   // Allows membership changes, including the replacement of members that lost their data. The simulator adds and
   // removes members at random only if `spares` is above 0.
-  bool members_may_change = false;
-  // If true, the leader gives a new cluster a unique id, as in production.
-  bool has_cluster_id = false;
+  bool members_may_change = true;
+  bool has_cluster_id = true;  // the leader gives a new cluster a unique id
+  bool has_addresses = true;   // the members in the log have addresses, although the links do not use them
+  // How many current members a node that joins is told about. With 0, it is told about all other nodes.
+  int join_contacts = 0;
   Duration change_every = std::chrono::milliseconds(1500);   // average time between membership changes
   Duration record_progress_every = std::chrono::minutes(1);  // see NodeConfig
   Timings timings;
@@ -122,7 +124,7 @@ struct Settings {
   Duration client_timeout = std::chrono::seconds(1);
   // If not 0, an extra client writes values of this size to put load on links and disks.
   uint64_t large_value_bytes = 0;
-  bool forward = false;  // if true, followers serve clients by contacting the leader; if false, they reject requests
+  bool forward = true;  // if true, followers serve clients by contacting the leader; if false, they reject requests
   // The next five fields are suggestions for the application's workload. See sim::Profile.
   int keys = 3;
   uint32_t read_permille = 450;
@@ -149,6 +151,12 @@ struct Settings {
   // other nodes must then elect a stable leader. Modelled on Cloudflare's outage of November 2020.
   bool cut_leader_inbound = false;
 };
+
+// Returns the settings of Raft as the paper first presents it: fixed members, no entries but commands and no-ops, and
+// only the leader serves clients. Lessons and tests that show or count entries need that.
+inline Settings TextbookSettings() {
+  return {.members_may_change = false, .has_cluster_id = false, .has_addresses = false, .forward = false};
+}
 
 // Whether a simulation changes the cluster's members. kBySeed leaves the decision to the seed.
 enum class MembershipChangeMode { kBySeed, kAlways, kDisabled };

@@ -16,6 +16,18 @@
 #include "raftly/advanced/check.h"
 
 namespace raftly {
+namespace {
+
+std::string AddressOf(const NodeId& id) { return id + ":7001"; }
+
+Members WithAddresses(Members members) {
+  for (auto* nodes : {&members.nodes, &members.joining}) {
+    for (auto& [id, member] : *nodes) member.peer_address = AddressOf(id);
+  }
+  return members;
+}
+
+}  // namespace
 
 std::vector<NodeId> SimCluster::Ids(int nodes) {
   std::vector<NodeId> ids;
@@ -81,7 +93,9 @@ NodeConfig SimCluster::ConfigOf(int node) const {
   config.core.joins = machine.joins || machine.lost_directory;
   for (int i = 0; i < settings_.nodes && !config.core.joins; ++i) {
     if (i != node) config.core.peers.push_back(ids_[i]);
+    if (settings_.has_addresses) config.first_members[ids_[i]].peer_address = AddressOf(ids_[i]);
   }
+  config.draws_cluster_id = settings_.has_cluster_id;
   config.core.timings = settings_.timings;
   config.core.limits = settings_.limits;
   config.core.protections = settings_.protections;
@@ -134,6 +148,7 @@ void SimCluster::Start(int node) {
     const absl::Status opened = machine.run->checked_machine.open_status();
     const absl::Status started = opened.ok() ? machine.run->node->Start() : opened;
     if (started.ok()) {
+      if (machine.joins || machine.lost_directory) StartJoiner(*machine.run);
       NotifyProcessEvent(node, SimObserver::Process::kStarted);
       return LogTrace(absl::StrCat(ids_[node], " starts", machine.lost_directory ? " with a new data directory" : ""));
     }
@@ -172,6 +187,7 @@ void SimCluster::Stop(int node, std::function<void()> stopped) {
   NodeRun& run = *machines_[node]->run;
   LogTrace(absl::StrCat(ids_[node], " shuts down"));
   run.stopping = true;
+  if (run.joiner) run.joiner->Stop();
   run.node->Stop([this, &run, stopped = std::move(stopped)] {
     if (!run.alive) return;
     scheduler_.At(scheduler_.now(), kEnvironment, [this, &run, stopped] {
@@ -427,6 +443,41 @@ void SimCluster::Join(int node) {
   Start(node);
 }
 
+bool SimCluster::IsJoining(int node) const {
+  return up(node) && machines_[node]->run->joiner && !machines_[node]->run->joiner->has_joined();
+}
+
+bool SimCluster::IsUsableContact(int node, int contact) const {
+  const bool has_data = !lost_directory(contact) && !IsJoining(contact);
+  return contact != node && IsMember(contact) && is_deployed(contact) && has_data && !links_.link(node, contact).cut;
+}
+
+bool SimCluster::HasUsableContact(int node) const {
+  return std::ranges::any_of(machines_[node]->contacts, [&](int contact) { return IsUsableContact(node, contact); });
+}
+
+void SimCluster::ChooseContacts(int node) {
+  std::vector<int> others, usable;
+  for (int other = 0; other < size(); ++other) {
+    if (other != node) others.push_back(other);
+    if (IsUsableContact(node, other)) usable.push_back(other);
+  }
+  const auto wanted = static_cast<size_t>(settings_.join_contacts);
+  if (wanted == 0 || usable.empty()) return void(machines_[node]->contacts = others);
+  while (usable.size() > wanted)
+    usable.erase(usable.begin() + static_cast<ptrdiff_t>(crash_random_.Below(usable.size())));
+  machines_[node]->contacts = usable;
+}
+
+void SimCluster::StartJoiner(NodeRun& run) {
+  if (!HasUsableContact(run.index)) ChooseContacts(run.index);
+  const NodeId& self = id(run.index);
+  Joiner::Config config{
+      .self = self, .directory = ConfigOf(run.index).data_dir, .addresses = {{self, AddressOf(self)}}};
+  for (const int contact : machines_[run.index]->contacts) config.addresses[id(contact)] = AddressOf(id(contact));
+  if (config.addresses.size() > 1) run.joiner.emplace(std::move(config), *run.node, run.environment()).Start();
+}
+
 void SimCluster::LoseDirectory(int node) {
   LogTrace(absl::StrCat(ids_[node], " loses its data directory"));
   WipeDataDirectory(node);
@@ -446,7 +497,8 @@ void SimCluster::Retire(int node) {
 }
 
 void SimCluster::CheckAdmission(int node) {
-  if (!up(node) || StableConfiguration() == nullptr) return;
+  // A node that joins trusts all nodes that were ever named to it.
+  if (!up(node) || IsJoining(node) || StableConfiguration() == nullptr) return;
   const NodeStatus target = status(node);
   const bool knows_all_removals =
       target.members_index &&
@@ -477,7 +529,11 @@ void SimCluster::ChangeMembers(int node, RaftNode::MembersChange change, Duratio
     if (begun.ok()) LogTrace(absl::StrCat("the membership change requested from ", ids_[node], " has begun"));
     if (done) done(begun);
   };
-  run.node->ChangeMembers(std::move(change), run.loop.Now() + timeout, std::move(on_response));
+  auto with_addresses = [this, change = std::move(change)](const Members& now) mutable -> absl::StatusOr<Members> {
+    absl::StatusOr<Members> next = change(now);
+    return next.ok() && settings_.has_addresses ? WithAddresses(*std::move(next)) : next;
+  };
+  run.node->ChangeMembers(std::move(with_addresses), run.loop.Now() + timeout, std::move(on_response));
 }
 
 // ---- Copies of data directories -------------------------------------------------------------------------------------

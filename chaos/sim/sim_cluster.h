@@ -1,5 +1,5 @@
-// A cluster in simulated time. It uses the server's node, log, in-memory transport and network proxy; only time, disks
-// and links are simulated.
+// A cluster in simulated time. It runs the node and the log of the server, and the joiner of the library.
+// docs/faults.md#the-simulator lists what it leaves out.
 //
 //   SimScheduler scheduler(seed);
 //   SafetyChecker safety_checker(scheduler, SimCluster::Ids(3));
@@ -80,6 +80,11 @@ class SimCluster {
 
   // Starts an unused node with an empty data directory. The node then waits for a leader to add it to the cluster.
   void Join(int node);
+  // Whether the node runs, and still asks its contacts for the members of the cluster.
+  bool IsJoining(int node) const;
+  // Whether a contact of the joining node is a member that has its data, and whose link from that node is not cut.
+  // Otherwise, the next start of the node gives it new contacts.
+  bool HasUsableContact(int node) const;
   // Deletes the data directory of a node that is down.
   void LoseDirectory(int node);
   // Stops a node permanently and deletes its data directory. For nodes that were removed from the cluster.
@@ -260,13 +265,17 @@ class SimCluster {
     bool repair_failed = false;   // if true, the node's next start uses an empty data directory
     bool lost_directory = false;  // the node lost its data directory and has not yet regained the right to vote
     bool is_deployed = false;
-    bool joins = false;  // the node was started by Join(), so it knows no members at first
+    bool joins = false;         // the node was started by Join(), so it knows no members at first
+    std::vector<int> contacts;  // the nodes that it asks when it joins
     Time disturbed_at{};
     std::optional<DirectoryCopy> old_copy;
     // Extra processes that run on a copy of this node's data. Ended ones are kept, because timers still refer to them.
     std::vector<std::unique_ptr<Clone>> clones;
   };
 
+  bool IsUsableContact(int node, int contact) const;
+  void ChooseContacts(int node);
+  void StartJoiner(NodeRun& run);
   bool CanBeRepaired(int node);
   void CheckFaultModel(int node);
   void CheckGivingUp(int node, const absl::Status& why);

@@ -351,14 +351,7 @@ SimCluster::NodeRun::NodeRun(SimCluster& cluster, int node_index, uint64_t numbe
       proxy(transport, cluster.id(node_index), cluster.machines_[node_index]->rules, loop,
             Mix64(cluster.seed_ ^ (number << 8))),
       tap(proxy, cluster, *this),
-      node(std::make_unique<RaftNode>(std::move(config),
-                                      Environment{.loop = loop,
-                                                  .disk = disk,
-                                                  .snapshots = snapshots,
-                                                  .apply = apply,
-                                                  .files = *files,
-                                                  .transport = tap,
-                                                  .seed = Mix64(cluster.seed_ + number)},
+      node(std::make_unique<RaftNode>(std::move(config), environment(Mix64(cluster.seed_ + number)),
                                       OpenMachine(cluster), &observer)),
       background_work(cluster.application_.StartBackgroundWork(*machine, *node, loop)) {
   if (cluster.application_.StretchesSnapshots()) checked_machine.StretchSnapshots();
@@ -400,6 +393,7 @@ void SimCluster::NodeRun::ToggleFlippedBit() {
 }
 
 void SimCluster::NodeRun::TearDown() {
+  if (joiner) joiner->Stop();
   node->Stop([] {});
   bool busy = true;
   while (busy) {

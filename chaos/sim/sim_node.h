@@ -8,6 +8,7 @@
 
 #include "chaos/checkers/checked_machine.h"
 #include "chaos/sim/sim_cluster.h"
+#include "raft/node/joiner.h"
 #include "transport/network_proxy.h"
 
 namespace raftly {
@@ -92,6 +93,7 @@ struct SimCluster::NodeRun {
   CheckedMachine& OpenMachine(SimCluster& cluster);
 
   std::array<SimExecutor*, 4> executors() { return {&loop, &disk, &snapshots, &apply}; }
+  Environment environment(uint64_t seed = 0) { return {loop, disk, snapshots, apply, *files, tap, seed}; }
   // Runs the remaining tasks of a dead node, so that its pending requests complete, and destroys the RaftNode. Keeps
   // the rest of this object, because pending timers refer to it.
   void TearDown();
@@ -120,6 +122,7 @@ struct SimCluster::NodeRun {
   NetworkProxy proxy;
   Tap tap;
   std::unique_ptr<RaftNode> node;
+  std::optional<Joiner> joiner;
   std::shared_ptr<void> background_work;  // the result of Application::StartBackgroundWork
 };
 

@@ -17,6 +17,7 @@
 #include "chaos/sim/state_files.h"
 #include "chaos/sim/stream_run.h"
 #include "chaos/sim/workload.h"
+#include "raft/node/joiner.h"
 
 namespace raftly {
 namespace {
@@ -150,7 +151,24 @@ class SimulationRun {
     if (succeeded == 0)
       return Fail(
           {.kind = Violation::kNoWriteSucceeded, .time = settings_.quiet_duration / 2, .context = DescribeNodes()});
-    if (AwaitBackgroundWork()) AwaitAgreement();
+    if (AwaitBackgroundWork() && AwaitJoiners()) AwaitAgreement();
+  }
+
+  // Waits until no member asks to join any more. If that takes too long, fails the simulation and returns false.
+  bool AwaitJoiners() {
+    const auto is_joining = [this](int node) { return cluster_.IsJoining(node); };
+    // Each node that the joiner has heard of may be silent, which costs it a timeout.
+    const Time deadline = scheduler_.now() + (cluster_.size() + 1) * Joiner::kCallTimeout;
+    for (std::vector<int> members = Members(); !scheduler_.stopped(); members = Members()) {
+      const auto waiting = std::ranges::find_if(members, is_joining);
+      if (waiting == members.end()) return true;
+      if (scheduler_.now() >= deadline && !CatchingUp()) {
+        Fail({.kind = Violation::kNodeNeverJoins, .node = cluster_.id(*waiting), .context = DescribeNodes()});
+        break;
+      }
+      scheduler_.RunUntil(scheduler_.now() + 500ms);
+    }
+    return false;
   }
 
   // Waits until Application::CheckEventually accepts the newest state. If that takes too long, fails the simulation and
@@ -292,6 +310,7 @@ class SimulationRun {
                       status.term.value, ", commit ", status.commit_index.value, ", applied ",
                       status.last_applied.value, " of ", status.last_index.value);
       if (status.repairing) absl::StrAppend(&text, ", repairing");
+      if (cluster_.IsJoining(i)) absl::StrAppend(&text, ", joining");
       if (!status.may_vote) absl::StrAppend(&text, ", may not vote");
       if (!status.has_space) absl::StrAppend(&text, ", no disk space");
     }

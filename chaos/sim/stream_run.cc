@@ -18,8 +18,10 @@ namespace {
 using namespace std::chrono_literals;
 
 Settings CalmSettings(const Settings& first) {
-  Settings calm{
-      .seed = first.seed, .spares = 1, .has_cluster_id = true, .timings = {.election_timeout = 2s, .heartbeat = 500ms}};
+  Settings calm{.seed = first.seed,
+                .spares = 1,
+                .join_contacts = first.join_contacts,
+                .timings = {.election_timeout = 2s, .heartbeat = 500ms}};
   calm.limits.snapshot_transfer_timeout = 20s;
   calm.segment_bytes = 2000;
   calm.snapshots = {.log_bytes = 500, .slice_bytes = 100, .chunk_bytes = 100, .retry = 2s, .stream_timeout = 10s};

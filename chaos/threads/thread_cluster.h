@@ -24,6 +24,12 @@
 
 namespace raftly {
 
+// Returns the settings of Raft as the paper first presents it: fixed members, no entries but commands and no-ops, and
+// only the leader serves clients. Scenarios and tests that count entries need that.
+inline NodeConfig TextbookConfig() {
+  return {.members_may_change = false, .draws_cluster_id = false, .forward = false};
+}
+
 // One process of a node whose state machine is a `Machine`. Destroying it without node.Stop() simulates a crash.
 template <class Machine>
 struct ThreadNode : NodeThreads {
@@ -57,14 +63,16 @@ class ThreadCluster {
   using Node = ThreadNode<Machine>;
 
   // Configures the members, but does not start them. Each keeps its data in a subdirectory of `root`.
-  ThreadCluster(const std::vector<NodeId>& members, std::filesystem::path root) : root_(std::move(root)) {
+  ThreadCluster(const std::vector<NodeId>& members, std::filesystem::path root, const NodeConfig& config = {})
+      : root_(std::move(root)) {
     for (const NodeId& id : members) {
-      std::vector<NodeId>& peers = Add(id, {}).core.peers = members;
+      std::vector<NodeId>& peers = Add(id, config).core.peers = members;
       std::erase(peers, id);
     }
   }
   // The members are called "node1", "node2" and so on.
-  ThreadCluster(size_t members, std::filesystem::path root) : ThreadCluster(Names(members), std::move(root)) {}
+  ThreadCluster(size_t members, std::filesystem::path root, const NodeConfig& config = {})
+      : ThreadCluster(Names(members), std::move(root), config) {}
 
   // Adds a node with a copy of `config`, in which it sets the id and the data directory.
   NodeConfig& Add(const NodeId& id, NodeConfig config) {

@@ -30,7 +30,7 @@ Settings SwarmOf(const Experiment& experiment) {
 
 Settings SettingsOf(const Experiment& experiment) {
   if (experiment.swarm) return SwarmOf(experiment);
-  Settings settings;
+  Settings settings = TextbookSettings();
   settings.nodes = experiment.nodes;
   settings.non_members = experiment.non_members;
   settings.spares = experiment.spares;

@@ -53,7 +53,7 @@ bool Admission::IsProvenMember(const Request& request, const Members& latest, bo
   const NodeId& from = SenderOf(request);
   const std::vector<std::string>& keys = latest.admission_keys;
   if (named_by_operator_.contains(from)) return true;
-  if (keys.empty()) return trusts_first_leader_ || named_by_peers_.contains(from);
+  if (keys.empty()) return named_by_peers_.contains(from);
   if (HasAdmissionKey(request, keys.back())) return true;
   if (latest_is_committed) return false;
   // Senders prove their membership with a secret key from the log. The newest key may be uncommitted, so a real member

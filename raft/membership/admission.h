@@ -33,10 +33,6 @@ Members WithAdmissionKeys(const Members& current, Members next, const NodeId& le
 
 class Admission {
  public:
-  // Nodes prove their membership with a shared secret that is stored in the log. If `trusts_first_leader` is true, this
-  // node treats every sender as a member until its own log contains such a secret.
-  explicit Admission(bool trusts_first_leader) : trusts_first_leader_(trusts_first_leader) {}
-
   void IntroduceByOperator(std::set<NodeId> members) { named_by_operator_ = std::move(members); }
   void IntroduceByPeer(const std::set<NodeId>& members) { named_by_peers_.insert(members.begin(), members.end()); }
 
@@ -47,7 +43,6 @@ class Admission {
   bool IsProvenMember(const Request& request, const Members& latest, bool latest_is_committed) const;
 
  private:
-  const bool trusts_first_leader_;
   std::set<NodeId> named_by_operator_;
   std::set<NodeId> named_by_peers_;
 };

@@ -29,8 +29,8 @@ namespace raftly {
 // New random ids, for a node or a cluster that does not have one yet.
 struct FreshIds {
   std::string incarnation;  // id for a new data directory; if empty, RaftNode generates one
-  std::string cluster_id;   // the id that this node proposes if it leads a new cluster; if empty, it proposes none
-  uint64_t run_id = 0;      // a number that differs each time the node starts; if 0, RaftNode generates one
+  std::string cluster_id;  // the id that this node proposes if it leads a new cluster; see NodeConfig::draws_cluster_id
+  uint64_t run_id = 0;     // a number that differs each time the node starts; if 0, RaftNode generates one
 };
 
 class NodeIdentity {

@@ -22,12 +22,11 @@ class PeerVerifier {
   struct Config {
     Protections protections = {};
     bool members_may_change = false;
-    bool trusts_first_leader = false;  // see Admission
     Duration call_timeout{};
   };
   // `identity` and `members` must outlive this object.
   PeerVerifier(const Config& config, const NodeIdentity& identity, const MemberTable& members)
-      : config_(config), identity_(identity), members_(members), admission_(config.trusts_first_leader) {}
+      : config_(config), identity_(identity), members_(members) {}
 
   // ---- Requests from peers
 

@@ -1,4 +1,4 @@
-// The settings of a RaftNode.
+// The settings of a RaftNode. The defaults switch on what production uses.
 #pragma once
 
 #include <functional>
@@ -37,10 +37,9 @@ struct NodeConfig {
   bool restored_node_refuses_peers = false;
   // Whether the cluster's membership can change. If false, the node refuses ChangeMembers and ignores membership
   // changes in its log. All nodes must therefore use the same value.
-  bool members_may_change = false;
-  // Decides which leaders this node accepts while it joins a cluster. True: only nodes that were passed to
-  // IntroduceMembers(). False: the first leader that contacts it.
-  bool needs_introduction = false;
+  bool members_may_change = true;
+  // Whether the node draws a cluster id if `fresh_ids` has none. Without cluster ids, there is no bootstrap rule.
+  bool draws_cluster_id = true;
   // Whether this node, as leader, adds the sender of a JoinRequest to the cluster.
   bool accepts_joins = false;
   // The operator has stated that this node's cluster exists, so the node cannot have bootstrapped a second one.
@@ -60,7 +59,7 @@ struct NodeConfig {
   Duration call_timeout = std::chrono::seconds(5);
   // If true, a follower forwards proposals to the leader, and serves linearizable reads after asking the leader for its
   // commit index. If false, Propose and Read fail with FailedPrecondition unless this node leads.
-  bool forward = false;
+  bool forward = true;
   // How long a node with corrupt data keeps trying before it gives up and stops. This applies in two cases:
   // - Its log or snapshot is corrupt, and all peers answer that they lack the data for a repair. Waiting helps because
   //   a lagging peer may still receive that data.

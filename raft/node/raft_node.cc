@@ -101,6 +101,10 @@ NodeConfig WithDefaults(NodeConfig config, uint64_t seed) {
   }
   // Draw a random id for this run of the node. Use only 52 bits, because JSON readers may round integers above 2^53.
   if (config.fresh_ids.run_id == 0) config.fresh_ids.run_id = 1 + (random() >> 12);
+  if (config.draws_cluster_id && config.fresh_ids.cluster_id.empty()) {
+    const uint64_t high = random();
+    config.fresh_ids.cluster_id = UniqueId(high, random());
+  }
   if (config.members_may_change) config.core.parse_configuration = DecodeConfiguration;
   config.core.limits.bytes_per_chunk =
       std::min<uint64_t>(config.core.limits.bytes_per_chunk, config.snapshots.chunk_bytes);
@@ -366,7 +370,6 @@ RaftNode::Impl::Impl(NodeConfig config, Environment environment, RawStateMachine
       identity_(environment.files, config_.data_dir, config_.core.self, config_.fresh_ids, config_.core.features),
       verifier_({.protections = config_.core.protections,
                  .members_may_change = config_.members_may_change,
-                 .trusts_first_leader = config_.core.joins && !config_.needs_introduction,
                  .call_timeout = config_.call_timeout},
                 identity_, member_table_),
       membership_({.protections = config_.core.protections,

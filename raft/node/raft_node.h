@@ -115,8 +115,9 @@ class RaftNode {
   //
   // Fails with AlreadyExists if another change is in progress. For other errors, see raft/state/errors.h.
   void ChangeMembers(MembersChange change, Time deadline, absl::AnyInvocable<void(absl::StatusOr<Applied>)> done);
-  // Lets this node accept vote requests and entries from `members`, even if its log does not list them yet. Each call
-  // replaces the previous set. Once this node has caught up, pass an empty set. Otherwise it could keep trusting nodes
+  // Lets this node accept vote requests and entries from `members`, even if its log does not list them yet. A node that
+  // joins accepts nobody else (joiner.h). Each call replaces the previous set.
+  // Once this node has caught up, pass an empty set. Otherwise it could keep trusting nodes
   // that are later removed from the cluster.
   void IntroduceMembers(std::set<NodeId> members);
   // Transfers leadership to the voter `to` (thesis §3.10). If `to` is empty, the leader chooses a voter. The transfer

@@ -72,7 +72,7 @@ TEST(Application, ALargeOrGrowingStateIsSentInSnapshotsInTime) {
   for (const auto& [snapshot_padding, command_padding] : {Paddings{100'000, 0}, Paddings{0, 200}}) {
     Counts counts;
     const auto factory = sim::FactoryOf<test::JournalApplication>(snapshot_padding, command_padding);
-    for (uint64_t seed = 1; seed <= 6; ++seed)
+    for (uint64_t seed = 1; seed <= 6 || (counts.installed == 0 && seed <= 50); ++seed)
       EXPECT_EQ(RunSimulation(factory, {.seed = seed, .protections = {}, .observer = &counts}).violation, "")
           << "seed " << seed;
     EXPECT_GT(counts.installed, 0);

@@ -17,7 +17,6 @@ class Copies : public ::testing::Test {
  protected:
   static Settings CopySettings() {
     Settings settings;
-    settings.members_may_change = settings.has_cluster_id = true;
     settings.record_progress_every = 10s;
     settings.timings = {.election_timeout = 400ms, .heartbeat = 100ms};
     settings.protections = ProtectionsUnderTest();

@@ -307,7 +307,7 @@ enum class Trouble { kPowerFailure, kNewLeader };
 // Starts an empty voter with room for one snapshot, and causes trouble after so many events. Returns whether the voter
 // had caught up by then.
 bool ReceiveWith(Trouble trouble, uint64_t events) {
-  Settings settings{.members_may_change = true, .has_cluster_id = true, .syncs_during_crash = 2, .chaos_duration = {}};
+  Settings settings{.syncs_during_crash = 2, .chaos_duration = {}};
   settings.snapshots = {.log_bytes = 5000, .keep_bytes = 3000, .chunk_bytes = 8000, .retry = 100ms};
   SimScheduler scheduler(1);
   SafetyChecker checker(scheduler, SimCluster::Ids(3));

@@ -25,10 +25,7 @@ constexpr uint64_t kSmallDisk = (92 << 10) + 2 * wal::kLogEndSlotBytes;
 
 class DiskFaults : public ::testing::Test {
  protected:
-  DiskFaults() {
-    settings_.protections = ProtectionsUnderTest();
-    settings_.members_may_change = settings_.has_cluster_id = true;
-  }
+  DiskFaults() { settings_.protections = ProtectionsUnderTest(); }
   void TearDown() override {
     const std::string& violation = safety_checker_.violation();
     EXPECT_TRUE(expected_violation_.empty() ? violation.empty() : violation.find(expected_violation_) != violation.npos)

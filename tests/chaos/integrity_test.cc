@@ -19,7 +19,6 @@ class Integrity : public ::testing::Test {
  protected:
   Integrity() {
     settings_.protections = ProtectionsUnderTest();
-    settings_.forward = true;
     settings_.segment_bytes = 1500;
     settings_.snapshots.chunk_bytes = 300;
     settings_.disks.slow_permille = 0;
@@ -158,6 +157,7 @@ TEST_F(Integrity, ALeaderWithAnUnreadableEntryKeepsLeadingAndSendsASnapshot) {
   Start();
   cluster_->Crash(follower_, SimDisk::Crash::kProcess);
   PutKeys("missed");
+  PutKeys("later");  // A bad sector in the page that the leader writes next would stop it.
   ASSERT_TRUE(cluster_->DamageText(leader_, SimDisk::Damage::kUnreadableSector, "missed19"));
   const Term term = cluster_->status(leader_).term;
   cluster_->Start(follower_);

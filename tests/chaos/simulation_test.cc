@@ -104,9 +104,34 @@ TEST(Simulation, AllFaultsEndOnDisksThatAreNotInUseToo) {
   EXPECT_TRUE(cluster.disk(3).IsHealthy(scheduler.now()));
 }
 
+// Loses everything that a joining node asks a follower, and so the answer that would name the leader.
+class FollowersIgnoreJoiners : public SimObserver {
+  void OnAttached(const SimScheduler& scheduler, SimCluster& cluster) override {
+    for (int node = 0; node < cluster.size(); ++node) {
+      for (int other = 0; other < cluster.size(); ++other)
+        cluster.link(other, node).data_cut = cluster.IsJoining(node) && other != cluster.leader();
+    }
+    cluster.scheduler().At(scheduler.now() + std::chrono::milliseconds(1), kEnvironment,
+                           [&] { OnAttached(scheduler, cluster); });
+  }
+};
+
+TEST(Simulation, FailsIfAJoinerWaitsForever) {
+  const Settings settings{.spares = 2, .join_contacts = 1, .chaos_duration = std::chrono::seconds(4)};
+  bool found = false;
+  for (uint64_t seed = 1; seed <= 50 && !found; ++seed) {
+    ASSERT_EQ(RunSimulation({.seed = seed}, settings).violation, "");
+    FollowersIgnoreJoiners fault;
+    const std::optional<Violation> violation =
+        RunSimulation({.seed = seed, .observer = &fault}, settings).first_violation;
+    found = violation && violation->kind == Violation::kNodeNeverJoins;
+  }
+  EXPECT_TRUE(found);
+}
+
 // n2 has joined again without -peers, and its damaged log names only n3, which has left the cluster since.
 TEST(Simulation, TheOperatorReplacesANodeThatKnowsNoMember) {
-  const Settings settings{.nodes = 2, .spares = 1, .has_cluster_id = true};
+  const Settings settings{.nodes = 2, .spares = 1};
   SimScheduler scheduler(1);
   SafetyChecker checker(scheduler, SimCluster::Ids(3), 2);
   KvCluster cluster(scheduler, checker, settings, 1, nullptr);

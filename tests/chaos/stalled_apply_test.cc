@@ -14,7 +14,6 @@ using namespace std::chrono_literals;
 class StalledApply : public ::testing::Test {
  protected:
   void SetUp() override {
-    settings_.forward = true;
     settings_.disks.slow_permille = 0;
     settings_.wakeup_latency.spike_permille = 0;
     checker_ = std::make_unique<SafetyChecker>(unused_scheduler_, SimCluster::Ids(settings_.nodes));

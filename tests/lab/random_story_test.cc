@@ -29,20 +29,20 @@ struct FailingSeed {
 };
 
 std::optional<FailingSeed> FirstFailingSeed(const std::vector<std::string>& off, uint64_t seeds,
-                                            Verdict ignored = Verdict::kPassed) {
+                                            Verdict ignored = Verdict::kPassed, std::string_view report = "") {
   SimulationOptions options;
   for (const std::string& name : off) EXPECT_TRUE(DisableProtection(name, options.protections)) << name;
   for (; options.seed <= seeds; ++options.seed) {
     const SimulationResult result = RunSimulation(options);
-    if (result.verdict != Verdict::kPassed && result.verdict != ignored)
+    if (result.verdict != Verdict::kPassed && result.verdict != ignored && result.violation.starts_with(report))
       return FailingSeed{result, ExperimentOf(options, result.simulated)};
   }
   return std::nullopt;
 }
 
 // Looks for a violation of safety. A stale read needs check_quorum to be off, which by itself stalls some seeds.
-Experiment FailingExperiment(const std::vector<std::string>& off) {
-  return FirstFailingSeed(off, 100, Verdict::kLiveness).value().experiment;
+Experiment FailingExperiment(const std::vector<std::string>& off, std::string_view report = "") {
+  return FirstFailingSeed(off, 150, Verdict::kLiveness, report).value().experiment;
 }
 
 // The page "Find a bug" shows these figures.
@@ -58,12 +58,13 @@ struct ExpectedStory {
   std::vector<std::string> off;
   const char* ending;
   uint64_t max_operations;
+  const char* report = "";  // how the checker's report begins, if the protection prevents several kinds of violation
 };
 
 class ShrunkSeed : public ::testing::TestWithParam<ExpectedStory> {};
 
 TEST_P(ShrunkSeed, HasAShortStoryThatEndsWithWhatWentWrong) {
-  const auto shrunk = Shrink(FailingExperiment(GetParam().off), RunExperiment);
+  const auto shrunk = Shrink(FailingExperiment(GetParam().off, GetParam().report), RunExperiment);
   ASSERT_TRUE(shrunk.ok()) << shrunk.status();
   EXPECT_LE(shrunk->after.faults, 3u);
   EXPECT_LE(shrunk->after.operations, GetParam().max_operations);
@@ -91,7 +92,7 @@ INSTANTIATE_TEST_SUITE_P(Protections, ShrunkSeed,
                                            ExpectedStory{{"one_vote_per_term"}, "has voted twice", 4},
                                            ExpectedStory{{"vote_persistence"}, "has forgotten that in its restart", 0},
                                            ExpectedStory{{"quorum_commit"}, "Without a majority", 0},
-                                           ExpectedStory{{"joint_consensus"}, "Two lists of members", 0},
+                                           ExpectedStory{{"joint_consensus"}, "Two lists of members", 0, "disjoint"},
                                            ExpectedStory{{"deduplication"}, "twice", 4}),
                          [](const auto& test) { return test.param.off.front(); });
 INSTANTIATE_TEST_SUITE_P(Exhaustive, ShrunkSeed,

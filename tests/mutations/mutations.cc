@@ -6,7 +6,7 @@ namespace {
 
 const std::vector<Mutation> kMutations = {
     {"joint_consensus", NamedTest{"core_test", "Membership.InvalidChangesAreRejected"}},
-    {"joint_consensus", Simulator{"disjoint quorums", 60}},
+    {"joint_consensus", Simulator{"disjoint quorums", 150}},
     {"no_op_before_membership_change",
      NamedTest{"core_test", "Membership.AChangeRequiresACommittedEntryOfTheLeadersTerm"}},
     {"no_op_before_membership_change",

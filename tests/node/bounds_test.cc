@@ -48,7 +48,7 @@ struct Alone {
     for (ThreadLoop* executor : {&loop, &disk, &apply}) executor->Stop();
   }
   NodeConfig Config() {
-    NodeConfig config;
+    NodeConfig config = TextbookConfig();
     config.core.self = "alone";
     config.core.limits.entries_per_delivery = 4;
     config.data_dir = nobody.directory("alone").string();

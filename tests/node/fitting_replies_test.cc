@@ -14,10 +14,8 @@ class FittingReplies : public ::testing::Test {
     return *node_;
   }
 
-  NodeConfig config_{.core = {.self = "a", .peers = {"b", "c"}},
-                     .members_may_change = true,
-                     .data_dir = "data",
-                     .fresh_ids = {.cluster_id = UniqueId(2, 2)}};
+  NodeConfig config_{
+      .core = {.self = "a", .peers = {"b", "c"}}, .data_dir = "data", .fresh_ids = {.cluster_id = UniqueId(2, 2)}};
   FaultyFiles files_;
   std::optional<ScriptedNode> node_;
 };
@@ -26,7 +24,7 @@ TEST_F(FittingReplies, OfAnEmptyNode) { ExpectFittingReplies(Start(), "b"); }
 
 TEST_F(FittingReplies, OfANodeThatJoins) {
   config_.core.peers.clear();
-  config_.core.joins = config_.needs_introduction = true;
+  config_.core.joins = true;
   ExpectFittingReplies(Start(), "b");
 }
 

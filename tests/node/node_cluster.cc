@@ -51,7 +51,7 @@ std::vector<std::string> Recorder::commands() const {
 }
 
 NodeCluster::NodeCluster(int servers, FileSystem* files, bool members_may_change)
-    : ThreadCluster(static_cast<size_t>(servers), NewTemporaryDirectory()),
+    : ThreadCluster(static_cast<size_t>(servers), NewTemporaryDirectory(), TextbookConfig()),
       posix_(NewPosixFileSystem()),
       files_(files != nullptr ? *files : *posix_) {
   for (const NodeId& id : ids()) {
@@ -70,7 +70,9 @@ NodeCluster::~NodeCluster() {
 }
 
 absl::Status NodeCluster::Start(const NodeId& id, FileSystem* files) {
-  return ThreadCluster::Start(id, files != nullptr ? *files : files_);
+  const absl::Status status = ThreadCluster::Start(id, files != nullptr ? *files : files_);
+  if (status.ok() && config(id).core.joins) at(id).node.IntroduceMembers({ids().begin(), ids().end()});
+  return status;
 }
 
 absl::Status NodeCluster::StartToJoin(const NodeId& id) {

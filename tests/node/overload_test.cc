@@ -37,7 +37,7 @@ class SlowMachine : public RawStateMachine, public Executor {
 
   std::string Apply(const Entry& entry) override {
     position_ = entry.position();
-    if (entry.data.empty() || entry.data.view() == "free") return "";
+    if (entry.type != EntryType::kNormal || entry.data.empty() || entry.data.view() == "free") return "";
     loop_.Advance(entry.data.view() == "pause" ? 3s : command_time_);
     ++commands;
     return "";
@@ -82,7 +82,6 @@ class Overload : public testing::TestWithParam<std::tuple<Duration, bool>> {
 
   static NodeConfig ConfigOf(const NodeId& id, const NodeId& peer) {
     NodeConfig config{.core = {.self = id, .peers = {peer}}, .data_dir = "data"};
-    config.forward = true;
     config.snapshots.reserve_bytes = 0;
     if (id == "follower") config.core.timings.election_timeout *= 10;
     return config;

@@ -49,7 +49,7 @@ struct InlineExecutor : Executor {
 
 TEST(RaftNode, TheStatusIncludesAWriteBeforeItsClientGetsTheResult) {
   const NodeCluster nobody(0);  // an empty cluster that only provides a temporary directory
-  NodeConfig config;
+  NodeConfig config = TextbookConfig();
   config.core.self = "alone";
   config.data_dir = nobody.directory("alone").string();
   const auto files = NewPosixFileSystem();

@@ -71,7 +71,6 @@ void Store(Wal& log, const std::optional<HardState>& state, const Entries& entri
 
 Script::Script(uint64_t sector_bytes) {
   history_.config = {.core = {.self = "a", .peers = {"b", "c"}},
-                     .members_may_change = true,
                      .data_dir = kDirectory,
                      .wal = {.reserve_bytes = 512, .low_water_bytes = 4096, .sector_bytes = sector_bytes}};
   log_ = StartNode(disk_, history_, kIncarnation).value().log;

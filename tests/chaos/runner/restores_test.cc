@@ -75,7 +75,6 @@ class FaultyApplication : public RestorableKvApplication {
 // Returns the first violation in some short runs whose only faults are backups and crashes.
 std::string FirstViolationOf(const sim::ApplicationFactory& application) {
   Settings settings;
-  settings.members_may_change = settings.has_cluster_id = true;
   settings.clients = 1;
   settings.think = 200ms;
   settings.faults = {Fault::kBackup, Fault::kCrash};

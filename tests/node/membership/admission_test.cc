@@ -32,7 +32,7 @@ class AdmissionKeys : public ::testing::Test {
   }
 
   Members members_;
-  Admission admission_{/*trusts_first_leader=*/false};
+  Admission admission_;
   int keys_ = 0;
 };
 
@@ -95,7 +95,7 @@ class AdmissionDuringRepair : public ::testing::Test, public NodeObserver {
  protected:
   void SetUp() override {
     ASSERT_NE(mkdtemp(directory_.data()), nullptr);
-    NodeConfig config;
+    NodeConfig config = TextbookConfig();
     config.core.self = "node1";
     config.core.peers = {"node2", "node3"};
     config.members_may_change = true;

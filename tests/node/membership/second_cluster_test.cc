@@ -10,7 +10,6 @@ using namespace std::chrono_literals;
 
 NodeConfig EmptyNodeWith(std::vector<NodeId> peers) {
   return {.core = {.self = "a", .peers = std::move(peers)},
-          .members_may_change = true,
           .data_dir = "data",
           .fresh_ids = {.cluster_id = UniqueId(2, 2)}};
 }

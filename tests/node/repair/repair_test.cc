@@ -121,7 +121,7 @@ class DamagedNode : public ::testing::Test {
 
   std::filesystem::path root_;
   const std::unique_ptr<FileSystem> files_ = NewPosixFileSystem();
-  NodeConfig config_;
+  NodeConfig config_ = TextbookConfig();
   Entries log_;
   InMemNetwork network_;
   Witness witness_;

@@ -46,7 +46,6 @@ struct SmallNode {
     NodeConfig config;
     config.core.self = "a";
     config.core.peers = peers;
-    config.members_may_change = true;
     config.data_dir = "d";
     config.wal = {.reserve_bytes = 1024, .low_water_bytes = 512, .segment_bytes = 400};
     config.snapshots.log_bytes = 1 << 20;

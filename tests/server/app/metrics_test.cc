@@ -338,7 +338,9 @@ TEST(NodeMetricsOnARealNode, ReflectElectionAndProposal) {
   Metrics metrics({.data_dir = directory, .wal = [&] { return running->node.wal_stats(); }});
   const auto files = NewPosixFileSystem();
   InMemNetwork network;
-  NodeConfig config{.core = {.self = "a"}, .data_dir = directory};
+  NodeConfig config = TextbookConfig();
+  config.core.self = "a";
+  config.data_dir = directory;
   testing::Server server(network, *files, config, 1, &metrics.node());
   running = &server;
   ASSERT_TRUE(server.node.Start().ok());

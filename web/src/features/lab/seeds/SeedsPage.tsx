@@ -39,8 +39,8 @@ export function SeedsPage() {
         <h1 className="text-xl leading-tight font-bold tracking-tight wide:text-2xl">Find a bug</h1>
         <p className="text-[0.9375rem]">
           The worst bugs need bad luck: a crash at just the wrong moment. Plant a bug by switching off one of Raft’s
-          protections, and watch a simulator find it. Raftly’s real code runs in your browser; only time, disks and the
-          network are simulated.
+          protections, and watch a simulator find it. Raftly’s real Raft code runs in your browser, with simulated time,
+          disks and network.
         </p>
       </div>
       {failure && <Problem>{`The lab cannot start: ${failure}`}</Problem>}

@@ -2,25 +2,34 @@
 #pragma once
 
 #include <atomic>
+#include <functional>
 #include <map>
 #include <string>
 
-#include "library/logging/log.h"
 #include "raft/node/raft_node.h"
-#include "raftly/options.h"
 
 namespace raftly {
 
 class Joiner {
  public:
-  // All arguments must outlive this object, and the executors must stop before it is destroyed.
-  Joiner(const NodeOptions& options, RaftNode& node, Environment environment, const Logger& log);
+  static constexpr Duration kCallTimeout = std::chrono::seconds(5);
+
+  struct Config {
+    NodeId self;
+    std::string directory;
+    std::map<NodeId, std::string> addresses;  // of this node, and of at least one member
+    // Runs on the loop, whenever a member's reason for not adding this node changes.
+    std::function<void(const NodeId& asked, const std::string& reason)> on_refusal = [](const auto&, const auto&) {};
+  };
+  // `node` must outlive this object, and the executors must stop before it is destroyed.
+  Joiner(Config config, RaftNode& node, Environment environment);
 
   // Does nothing if the node has joined with this directory before. Otherwise a node that was removed while it was down
   // would come back by itself. Requires: the node has started.
   void Start();
-  // May be called from any thread.
+  // These two may be called from any thread.
   void Stop() { stopped_ = true; }
+  bool has_joined() const { return has_joined_; }
 
  private:
   // These methods run on the loop.
@@ -30,16 +39,15 @@ class Joiner {
   void Introduce();
   void Finish(const std::string& incarnation);
 
-  const NodeId self_;
-  const std::string address_;
+  const Config config_;
   const std::string marker_;  // the file that holds the incarnation with which the node has joined
   RaftNode& node_;
   const Environment environment_;
-  const Logger& log_;
   std::map<NodeId, std::string> peers_;  // the addresses of the members that this node has heard of
   std::atomic<bool> stopped_ = false;
+  std::atomic<bool> has_joined_ = false;
   NodeId next_;  // Of these, ask the first one whose id is at least this.
-  std::map<NodeId, std::string> logged_reasons_;
+  std::map<NodeId, std::string> reported_reasons_;
 };
 
 }  // namespace raftly

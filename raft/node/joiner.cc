@@ -1,43 +1,44 @@
-#include "library/joiner.h"
+#include "raft/node/joiner.h"
 
 #include <set>
 #include <utility>
 
 #include "raft/storage/identity.h"
+#include "raftly/advanced/check.h"
 
 namespace raftly {
 namespace {
 
 constexpr Duration kJoinPause = std::chrono::milliseconds(200);
-constexpr Duration kJoinCallTimeout = std::chrono::seconds(5);
 
 }  // namespace
 
-Joiner::Joiner(const NodeOptions& options, RaftNode& node, Environment environment, const Logger& log)
-    : self_(options.id),
-      address_(options.members.at(options.id)),
-      marker_(options.directory + "/joined"),
+Joiner::Joiner(Config config, RaftNode& node, Environment environment)
+    : config_(std::move(config)),
+      marker_(config_.directory + "/joined"),
       node_(node),
       environment_(environment),
-      log_(log),
-      peers_(options.members) {
-  peers_.erase(self_);
+      peers_(config_.addresses) {
+  RAFTLY_CHECK(peers_.erase(config_.self) == 1 && !peers_.empty(),
+               "a joiner needs its own address and that of a member");
 }
 
 void Joiner::Start() {
+  const NodeStatus status = node_.status();
   const absl::StatusOr<std::string> joined_as = environment_.files.Read(marker_);
-  if (joined_as.ok() && IsSameDirectory(*joined_as, node_.status().incarnation)) return;
-  environment_.loop.Post([this] { Step(); });
+  // The marker can reach the disk although the log has not. Then nobody else would introduce the leader to this node.
+  has_joined_ = joined_as.ok() && IsSameDirectory(*joined_as, status.incarnation) && !status.members->nodes.empty();
+  if (!has_joined_) environment_.loop.Post([this] { Step(); });
 }
 
 void Joiner::Step() {
   if (stopped_) return;
   const NodeStatus status = node_.status();
-  const auto own = status.members->nodes.find(self_);
+  const auto own = status.members->nodes.find(config_.self);
   const bool is_listed = own != status.members->nodes.end() && own->second.incarnation == status.incarnation;
   // The right to vote shows that the node has joined, even if it stopped before it could write the marker.
-  const bool has_joined = status.may_vote && !status.repairing && !status.members->nodes.empty();
-  if (has_joined || (is_listed && status.members_index <= status.commit_index)) return Finish(status.incarnation);
+  const bool may_vote = status.may_vote && !status.repairing && !status.members->nodes.empty();
+  if (may_vote || (is_listed && status.members_index <= status.commit_index)) return Finish(status.incarnation);
   if (status.repairing || (is_listed && !status.leader.empty()))
     return environment_.loop.PostAt(environment_.loop.Now() + kJoinPause, [this] { Step(); });
   Introduce();
@@ -46,6 +47,7 @@ void Joiner::Step() {
 
 void Joiner::Finish(const std::string& incarnation) {
   node_.IntroduceMembers({});
+  has_joined_ = true;
   // After a failed write, the next start asks again, which changes nothing for a member.
   environment_.disk.Post(
       [this, incarnation] { environment_.files.ReplaceAtomically(marker_, incarnation).IgnoreError(); });
@@ -62,10 +64,10 @@ void Joiner::Ask(const NodeStatus& status) {
   if (status.members->nodes.empty()) environment_.transport.SetPeers(peers_);
   const auto next = peers_.lower_bound(next_);
   const NodeId peer = (next == peers_.end() ? peers_.begin() : next)->first;
-  const JoinRequest request{.from = self_,
-                            .address = address_,
+  const JoinRequest request{.from = config_.self,
+                            .address = config_.addresses.at(config_.self),
                             .header = {.cluster_id = status.cluster_id, .to = peer, .incarnation = status.incarnation}};
-  environment_.transport.Call(peer, request, kJoinCallTimeout, [this, peer](absl::StatusOr<Reply> reply) {
+  environment_.transport.Call(peer, request, kCallTimeout, [this, peer](absl::StatusOr<Reply> reply) {
     environment_.loop.Post([this, peer, reply = std::move(reply)] { OnReply(peer, reply); });
   });
 }
@@ -77,15 +79,15 @@ void Joiner::OnReply(const NodeId& asked, const absl::StatusOr<Reply>& reply) {
   next_ = names_leader ? answer->leader : asked + '\0';
   if (answer != nullptr) {
     for (const auto& [id, address] : answer->members) {
-      if (id != self_) peers_[id] = address;
+      if (id != config_.self) peers_[id] = address;
     }
     Introduce();
   }
   const std::string reason = answer != nullptr ? answer->refusal : std::string(reply.status().message());
   const bool is_redirect = names_leader && answer->leader != asked;
   if (!reason.empty() && !is_redirect && node_.status().leader.empty() &&
-      std::exchange(logged_reasons_[asked], reason) != reason) {
-    log_.Warn("not a member of the cluster yet: retrying to join", {{"cluster", asked}, {"reason", reason}});
+      std::exchange(reported_reasons_[asked], reason) != reason) {
+    config_.on_refusal(asked, reason);
   }
   environment_.loop.PostAt(environment_.loop.Now() + kJoinPause, [this] { Step(); });
 }

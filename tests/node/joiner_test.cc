@@ -1,0 +1,70 @@
+#include "raft/node/joiner.h"
+
+#include <gtest/gtest.h>
+
+#include "tests/node/scripted_node.h"
+#include "tests/support/faulty_files.h"
+
+namespace raftly::testing {
+namespace {
+
+using namespace std::chrono_literals;
+
+// One run of node d, which joins through the follower b.
+struct JoiningNode : ScriptedNode {
+  explicit JoiningNode(FileSystem& files)
+      : ScriptedNode({.core = {.self = "d", .joins = true}, .data_dir = "data"}, files),
+        joiner({"d", "data", {{"b", "b:1"}, {"d", "d:1"}}}, node, {loop, loop, loop, loop, files, transport}) {
+    transport.peers = [this](const Request& request, ReplyFn reply) {
+      if (!std::holds_alternative<JoinRequest>(request)) return;
+      ++requests;
+      reply(Reply(JoinReply{.leader = "a", .members = {{"a", "a:1"}, {"b", "b:1"}}}));
+    };
+    EXPECT_TRUE(node.Start().ok());
+    joiner.Start();
+    loop.Advance(1s);
+  }
+  // The leader sends the committed configuration that adds this node.
+  void HearOfOwnAddition() {
+    const Members members =
+        BuildMembers({.voters = {"a", "b"}, .learners = {"d"}}, {{"d", {.incarnation = node.status().incarnation}}});
+    transport.Deliver(AppendRequest{.term = {1},
+                                    .leader = "a",
+                                    .entries = {{{1}, {1}, EntryType::kConfig, Bytes(EncodeMembers(members))}},
+                                    .commit = {1},
+                                    .leader_last = {1},
+                                    .header = {.to = "d"}});
+    loop.Advance(1s);
+  }
+
+  Joiner joiner;
+  int requests = 0;
+};
+
+TEST(Joiner, DoesNotAskAgainAfterARestart) {
+  FaultyFiles files;
+  JoiningNode(files).HearOfOwnAddition();
+  const JoiningNode again(files);
+  EXPECT_TRUE(again.joiner.has_joined());
+  EXPECT_EQ(again.requests, 0);
+}
+
+TEST(Joiner, AsksAgainIfOnlyItsMarkerHasReachedTheDisk) {
+  FaultyFiles files;
+  {
+    JoiningNode first(files);
+    files.fail_syncs = true;
+    first.HearOfOwnAddition();
+    files.fail_syncs = false;
+    ASSERT_NE(files.Contents("data/joined"), "");
+  }
+  files.Put("data/raft.wal", files.Durable("data/raft.wal"));
+  files.Put("data/raft.end", files.Durable("data/raft.end"));
+  JoiningNode again(files);
+  ASSERT_EQ(again.node.status().last_index, Index{});
+  again.HearOfOwnAddition();
+  EXPECT_EQ(again.node.status().last_index, Index{1});
+}
+
+}  // namespace
+}  // namespace raftly::testing
