@@ -88,10 +88,11 @@ class QueueEntry {
     if (!version.ok()) return version.status();
     token_ = *version;
     std::stop_source timeout;
-    const std::jthread timer([&](const std::stop_token& stop) {
-      if (wait && client::SleepUntil(Clock::now() + std::max<Clock::duration>(*wait, kMinLockWait), stop))
+    const auto time_out = [&](const std::stop_token& stop) {
+      if (client::SleepUntil(Clock::now() + std::max<Clock::duration>(*wait, kMinLockWait), stop))
         timeout.request_stop();
-    });
+    };
+    const std::jthread timer = wait ? std::jthread(time_out) : std::jthread();
     while (true) {
       // Only a reading that began after the timeout may call the lock busy.
       const bool timed_out = timeout.stop_requested();
