@@ -76,7 +76,7 @@ print("joint" if known["joint"] else " ".join(m["id"][7:] + m["role"].replace("v
 # has_members ORDINAL "0 1 2": succeeds if the pod ORDINAL reports exactly the listed pods as members.
 has_members() { [[ $(members "$1" 2>&1) == "$2" ]]; }
 is_ready() { ask "$1" /readyz -f -o /dev/null; }
-logged() { grep -q "$2" "$home/raftly-$1.log"; }
+logged() { grep -qs "$2" "$home/raftly-$1.log"; }
 await() {
   local deadline=$((SECONDS + 60))
   until "$@"; do
