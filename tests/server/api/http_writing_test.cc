@@ -358,7 +358,7 @@ TEST_F(HttpWriting, BackupIsCompleteForSlowReaderAndTruncatedOnReadError) {
   };
   router_.Add("GET", "/backup", backup(true));
   router_.Add("GET", "/broken", backup(false));
-  Start({.max_threads = 1});
+  Start({.max_threads = 1, .write_timeout = 1h});
   const auto slow = Client(Get("/backup"));
   const auto broken = Client(Get("/broken"));
   slow->Until("#");

@@ -42,9 +42,10 @@ class HoldLease : public ::testing::Test {
 };
 
 TEST_F(HoldLease, KeepAlivesOutlastErrors) {
-  Hold({Renewed(300), ForeignResponse(404), RawResponse(503), RawResponse(504), RawResponse(507), RawResponse(401),
-        Renewed(300)});
-  AwaitRequests(8);
+  // HoldLease repeats a slow first keep-alive, so two must succeed.
+  Hold({Renewed(300), Renewed(300), ForeignResponse(404), RawResponse(503), RawResponse(504), RawResponse(507),
+        RawResponse(401), Renewed(300)});
+  AwaitRequests(9);
   EXPECT_EQ(server_->requests().back().line, "POST /api/leases/7/keep-alive HTTP/1.1");
 }
 
@@ -74,7 +75,7 @@ TEST_F(HoldLease, TimeToLiveCountsFromFirstAttemptAndFlagStaysTrue) {
 }
 
 TEST_F(HoldLease, SilenceOfTheServerIsReported) {
-  Hold({Renewed(300), kHang});
+  Hold({Renewed(300), Renewed(300), kHang});
   const absl::Status why = loss_.get_future().get();
   EXPECT_TRUE(absl::IsUnavailable(why));
   EXPECT_THAT(std::string(why.message()), HasSubstr("lease 7 may have expired"));
@@ -83,7 +84,7 @@ TEST_F(HoldLease, SilenceOfTheServerIsReported) {
 
 TEST_F(HoldLease, RevocationByAnotherClientIsReportedAfterNextKeepAlive) {
   EXPECT_TRUE(HoldsForSomeTimeToLive([&](int ttl_ms) {
-    Hold({Renewed(ttl_ms), RawResponse(404)});
+    Hold({Renewed(ttl_ms), Renewed(ttl_ms), RawResponse(404)});
     return absl::IsNotFound(loss_.get_future().get());
   }));
   EXPECT_TRUE(held_->may_be_lost());
