@@ -12,8 +12,7 @@ KvReplica::KvReplica(KvReplicaConfig config, const Environment& environment, Eve
       consensus_(node_, environment.loop),
       clock_(consensus_, store_, environment.loop, config.idempotency),
       watch_monitor_(hub_, consensus_, store_, watch_loop),
-      keep_alives_(consensus_, environment.loop),
-      service_(consensus_, store_, leaders_, &keep_alives_) {}
+      service_(consensus_, store_, leaders_) {}
 
 absl::Status KvReplica::Start() {
   if (auto status = node_.Start(); !status.ok()) return status;

@@ -51,7 +51,6 @@ class KvReplica {
   RaftConsensus consensus_;
   ClusterClock clock_;
   WatchMonitor watch_monitor_;
-  KeepAliveBatcher keep_alives_;
   KvService service_;
 };
 

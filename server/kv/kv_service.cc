@@ -162,8 +162,8 @@ KvResult ExecuteReadOnly(const Transaction& transaction, const KvStore::Page& ke
   return ResultOf(EvaluateTransaction(transaction, keys.applied, {find, may_attach}, none));
 }
 
-KvService::KvService(Consensus& consensus, const KvStore& store, LeaderTracker& leaders, KeepAliveBatcher* keep_alives)
-    : consensus_(consensus), store_(store), leaders_(leaders), keep_alives_(keep_alives) {}
+KvService::KvService(Consensus& consensus, const KvStore& store, LeaderTracker& leaders)
+    : consensus_(consensus), store_(store), leaders_(leaders) {}
 
 KvResult KvService::Get(std::string_view key, Time deadline) {
   if (auto bad = BadRequest(CheckKey(key))) return *bad;
@@ -243,8 +243,6 @@ void KvService::TryReadBarrier(Time deadline, TryDone done, Batching batching) {
 void KvService::TryWrite(KvWrite write, Time deadline, TryDone done, Batching batching) {
   if (!HasLeader()) return done(std::nullopt);
   auto answer = [done = std::move(done)](const absl::StatusOr<Applied>& applied) mutable { done(Outcome(applied)); };
-  if (write.is_keep_alive && keep_alives_ != nullptr)
-    return keep_alives_->Propose(std::move(write.command), deadline, std::move(answer));
   consensus_.Propose(std::move(write.command), deadline, std::move(answer), batching, write.effect, write.features);
 }
 

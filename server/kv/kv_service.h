@@ -19,7 +19,6 @@
 #include "raftly/time.h"
 #include "raftly/types.h"
 #include "server/kv/consensus.h"
-#include "server/kv/keep_alive_batcher.h"
 #include "server/kv/leader_tracker.h"
 #include "server/kv/store/command.h"
 #include "server/kv/store/kv_store.h"
@@ -66,7 +65,6 @@ struct KvWrite {
   std::string command;
   Effect effect = Effect::kGrowsState;
   uint32_t features = 0;  // the bits of CoreConfig::features that every member needs for this command
-  bool is_keep_alive = false;
 };
 
 // The following functions create writes. They return InvalidArgument if an argument is invalid, and OutOfRange if it is
@@ -86,9 +84,8 @@ class KvService {
   // A read that a client needs for a write fails like that write if the disk is full and there is no leader.
   enum class Kind { kWrite, kRead, kReadBeforeWrite };
 
-  // All arguments must outlive the service. Without `keep_alives`, TryWrite treats a keep-alive like any other write.
-  KvService(Consensus& consensus, const KvStore& store, LeaderTracker& leaders,
-            KeepAliveBatcher* keep_alives = nullptr);
+  // All references must outlive the service.
+  KvService(Consensus& consensus, const KvStore& store, LeaderTracker& leaders);
 
   KvResult Write(const KvWrite& write, Time deadline);
   // Reads a key linearizably: the result reflects every write that was acknowledged before the call.
@@ -141,7 +138,6 @@ class KvService {
   Consensus& consensus_;
   const KvStore& store_;
   LeaderTracker& leaders_;
-  KeepAliveBatcher* const keep_alives_;
   // Whether this node has caught up with a leader since it started. Cached to avoid a status() call per stale read.
   mutable std::atomic<bool> caught_up_{false};
 };

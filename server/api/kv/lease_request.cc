@@ -41,7 +41,6 @@ absl::StatusOr<KvRequest> ParseLeaseWrite(const HttpRequest& request) {
     const bool renews = request.method == "POST";
     // Neither command needs memory. A full disk accepts only the revocation (see KvStore::FreesSpace).
     parsed.write = {renews ? EncodeKeepAlive(*id) : EncodeRevoke(*id), Effect::kShrinksState};
-    parsed.write.is_keep_alive = renews;
     if (renews) parsed.response_body = KvRequest::ResponseBody::kJson;
   }
   return parsed;
