@@ -9,6 +9,7 @@
 
 #include "chaos/env/sim_disk.h"
 #include "raft/storage/wal/log_end.h"
+#include "raft/storage/wal/log_repair.h"
 #include "raft/storage/wal/wal.h"
 #include "raft/storage/wal/wal_record.h"
 
@@ -20,12 +21,13 @@ const WalOptions kSmallLog{.reserve_bytes = 4096, .low_water_bytes = 4096, .segm
 
 class PowerFailures {
  public:
-  enum class Also { kNothing, kKillsAndDiskErrors };
+  enum class Also { kNothing, kKillsAndDiskErrors, kKillsAndDiskErrorsInARepair };
 
   PowerFailures(uint64_t seed, DiskSettings settings, Also also = Also::kNothing)
       : random_(seed * 7919), disk_(settings, seed), only_power_(also == Also::kNothing) {
     WriteUntilInterrupted();
     EndProcess();
+    if (also == Also::kKillsAndDiskErrorsInARepair) InterruptARepair();
     while (random_.Chance(only_power_ ? 250 : 500)) {
       InterruptAfter(random_.Below(only_power_ ? 8 : 4));
       Open().status().IgnoreError();
@@ -65,6 +67,10 @@ class PowerFailures {
                        static_cast<char>('a' + index.value % 26));
   }
 
+  static bool Store(Wal& log, const std::optional<HardState>& state, const Entries& entries) {
+    return log.Reserve(Wal::MaxEncodedSize(state, entries)).ok() && log.Append(state, entries).ok() && log.Sync().ok();
+  }
+
   // After so many syncs, the process dies, or its next write or sync fails.
   void InterruptAfter(uint64_t syncs) {
     if (only_power_ || random_.Chance(330)) return disk_.BeginCrash(syncs);
@@ -91,10 +97,24 @@ class PowerFailures {
         entry = {last.index, last.term, EntryType::kNormal, Bytes(CommandAt(last.index))};
       }
       if (left == 0) InterruptAfter(random_.Below(3));
-      if (log->Reserve(Wal::MaxEncodedSize(state, entries)).ok() && log->Append(state, entries).ok() &&
-          log->Sync().ok())
-        acknowledged_ = last;
+      if (Store(*log, state, entries)) acknowledged_ = last;
     }
+  }
+
+  // Damages the first entry, and lets a peer supply it.
+  void InterruptARepair() {
+    Wal::OpenResult opened = Open().value();
+    Entries& entries = opened.entries;
+    // That entry must not be in the last batch, whose loss together with raft.end no node can notice (docs/faults.md).
+    ASSERT_TRUE(Store(*std::exchange(opened.log, nullptr), HardState{.term = opened.hard_state.term + 1}, {}));
+    disk_.Inflict(SimDisk::Damage::kFlippedBit, "d/raft.wal",
+                  disk_.DurableContents("d/raft.wal").find(entries.front().data.view()));
+    const std::unique_ptr<LogRepair> repair = LogRepair::Open(disk_, "d", kSmallLog).value();
+    entries.resize(repair->anchor().index.value);
+    ASSERT_EQ(repair->AddEntries(AnchorStatus::kHeld, {}, entries), absl::OkStatus());
+    InterruptAfter(random_.Below(10));
+    repair->Finish().IgnoreError();
+    EndProcess();
   }
 
   Random random_;
@@ -132,6 +152,10 @@ TEST(WalCrashes, OneDamagedFileAfterPowerFailuresLosesNothingInSilence) {
 
 TEST(WalCrashes, OneDamagedFileAfterKillsAndDiskErrorsLosesNothingInSilence) {
   ExpectNoSilentLoss(PowerFailures::Also::kKillsAndDiskErrors);
+}
+
+TEST(WalCrashes, OneDamagedFileAfterAnInterruptedRepairLosesNothingInSilence) {
+  ExpectNoSilentLoss(PowerFailures::Also::kKillsAndDiskErrorsInARepair);
 }
 
 // The record of an interrupted batch is only in the cache, so the other record is the newest durable one.

@@ -253,6 +253,26 @@ TEST_F(LogEndTest, SegmentOfWhichNoBlockIsReadableIsRepaired) {
   EXPECT_EQ(LogRepair::Open(files, kDirectory, options_).value()->anchor().index, Index{3});
 }
 
+TEST_F(LogEndTest, WriterReportsTheFailureOfItsFirstSyncAndWritesNothing) {
+  WriteAndCrash(3);
+  const std::string before = files_.Contents(kEndFile);
+  files_.fail_one_sync = true;
+  EXPECT_FALSE(wal::LogEndWriter::Open(files_, kDirectory, {}).ok());
+  EXPECT_TRUE(files_.Contents(kEndFile) == before);
+}
+
+TEST_F(LogEndTest, ReadErrorThatIsNoDamageIsReportedAlsoInADamagedSlot) {
+  struct FailsForSectors : FaultyFiles {
+    absl::StatusOr<std::string> ReadPart(const std::string& path, uint64_t offset, uint64_t size) override {
+      if (size == wal::kLogEndHeadBytes) return absl::InternalError("Too many open files");
+      return FaultyFiles::ReadPart(path, offset, size);
+    }
+  } files;
+  Open(files, options_);
+  files.unreadable[kEndFile] = wal::kLogEndSlotBytes - 1;
+  EXPECT_EQ(wal::LogEndWriter::Open(files, kDirectory, {}).status(), absl::InternalError("Too many open files"));
+}
+
 TEST_F(LogEndTest, PowerLossAtAnyStepIsNotMistakenForDamage) {
   options_.low_water_bytes = 64;
   options_.segment_bytes = 2000;

@@ -63,6 +63,9 @@ struct RecordedEnd {
 
 std::string LogEndPath(const std::string& directory);
 absl::StatusOr<RecordedEnd> ReadLogEnd(FileSystem& files, const std::string& directory);
+// The same, but syncs the file and bypasses the cache. After a kill or a failed sync, the cache can show a record that
+// the disk lacks. Use this before a step that destroys what the older record describes.
+absl::StatusOr<RecordedEnd> ReadDurableLogEnd(FileSystem& files, const std::string& directory);
 
 class LogEndWriter {
  public:
