@@ -14,6 +14,8 @@
 namespace raftly {
 namespace {
 
+constexpr uint64_t kPageBytes = 4096;
+
 // Calls `visit` with the record, its offset and its end, for each record of an undamaged segment.
 template <class Visitor>
 void ForEachRecord(SimDisk& undamaged, const wal::RecoveredSegment& segment, Visitor visit) {
@@ -106,11 +108,17 @@ wal::RecordedEnd ReadableEnd(SimDisk& disk, const std::string& directory) {
   return end;
 }
 
+// Whether a page that reaches beyond `offset` is unreadable. One bad sector makes its whole page unreadable.
+bool HasBadPageAfter(SimDisk& disk, const std::string& path, uint64_t offset) {
+  return absl::IsDataLoss(disk.ReadPart(path, offset / kPageBytes * kPageBytes, UINT64_MAX).status());
+}
+
 // Whether the log is damaged after the last position that raft.end shows.
 bool IsDamagedAfter(const wal::LogEnd& shown, SimDisk& disk, const wal::RecoveredLog& log) {
   return std::ranges::any_of(log.segments, [&](const wal::RecoveredSegment& segment) {
     const uint64_t from = segment.sequence == shown.sequence ? shown.offset : 0, to = segment.recovery.end;
-    return segment.sequence >= shown.sequence && from < to && !disk.IsIntact(segment.path, from, to);
+    if (segment.sequence < shown.sequence) return false;
+    return (from < to && !disk.IsIntact(segment.path, from, to)) || HasBadPageAfter(disk, segment.path, from);
   });
 }
 
@@ -129,14 +137,10 @@ Index NewestIntactSnapshot(SimDisk& disk, const std::string& directory, bool nee
 
 SurvivingData FindSurvivingData(SimDisk& disk, const std::string& directory) {
   SimDisk undamaged({}, 0);
-  const auto files = disk.UndamagedContents();
-  for (const auto& [path, contents] : files) undamaged.Put(path, contents);
+  for (const auto& [path, contents] : disk.UndamagedContents()) undamaged.Put(path, contents);
   const std::optional<wal::LogEnd> true_end = wal::ReadLogEnd(undamaged, directory)->newest;
   const wal::RecordedEnd found_end = ReadableEnd(disk, directory);
-  const bool has_bad_sector = std::any_of(files.begin(), files.end(), [&](const auto& file) {
-    return file.first.ends_with(".wal") && absl::IsDataLoss(disk.Read(file.first).status());
-  });
-  SurvivingData data{.end_is_unknown = !found_end.newest || (!found_end.damage.ok() && has_bad_sector),
+  SurvivingData data{.end_is_unknown = !found_end.newest,
                      .snapshot = NewestIntactSnapshot(disk, directory, /*needs_state=*/false),
                      .snapshot_with_state = NewestIntactSnapshot(disk, directory, /*needs_state=*/true)};
 

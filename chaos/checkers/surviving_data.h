@@ -18,9 +18,8 @@ struct SurvivingData {
   // True if the node has lost both the newest record in raft.end and a part of the batch that this record covers. It
   // cannot notice that, so the run is outside the fault model.
   bool loss_is_invisible = false;
-  // True if nothing proves where the log ends: raft.end has no valid record, or it is damaged and a sector of the log
-  // is unreadable, the last segment's header is damaged, or damage after the position that raft.end still shows may
-  // hide a vote. The node may then give up its vote.
+  // True if nothing proves where the log ends: raft.end has no valid record, or it is damaged, and so is the last
+  // segment's header or the log after the position that raft.end still shows. The node may then give up its vote.
   bool end_is_unknown = false;
   Index snapshot;             // the last index in the newest intact snapshot
   Index snapshot_with_state;  // the same, among the snapshots that need no files of a DiskStateMachine

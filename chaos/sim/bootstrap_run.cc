@@ -199,7 +199,9 @@ class BootstrapRun {
                       .wal = {.reserve_bytes = 16 << 10, .low_water_bytes = 4 << 10, .delete_reserve_bytes = 0}};
     config.snapshots.reserve_bytes = 0;
     for (const auto& [id, peer] : hosts_) {
-      if (id != host.id && !host.starts_alone) config.core.peers.push_back(id);
+      if (id != host.id && host.starts_alone) continue;
+      if (id != host.id) config.core.peers.push_back(id);
+      config.first_members[id].peer_address = SimCluster::AddressOf(id);
     }
     host.process = processes_.emplace_back(std::make_unique<Process>(*this, host, config, random_.Next())).get();
     if (const absl::Status started = host.process->node().Start(); !started.ok())
@@ -228,7 +230,9 @@ class BootstrapRun {
   void Add(const Host& added) {
     Note(added, "is to be added");
     const auto change = [id = added.id](const Members& now) {
-      return now.nodes.contains(id) ? ReplaceMember(now, id, id, {}) : AddMember(now, id, {}, /*stays_learner=*/false);
+      const Member member{.peer_address = SimCluster::AddressOf(id)};
+      return now.nodes.contains(id) ? ReplaceMember(now, id, id, member)
+                                    : AddMember(now, id, member, /*stays_learner=*/false);
     };
     for (auto& [id, host] : hosts_) {
       if (host.process != nullptr)

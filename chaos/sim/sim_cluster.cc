@@ -18,11 +18,9 @@
 namespace raftly {
 namespace {
 
-std::string AddressOf(const NodeId& id) { return id + ":7001"; }
-
 Members WithAddresses(Members members) {
   for (auto* nodes : {&members.nodes, &members.joining}) {
-    for (auto& [id, member] : *nodes) member.peer_address = AddressOf(id);
+    for (auto& [id, member] : *nodes) member.peer_address = SimCluster::AddressOf(id);
   }
   return members;
 }

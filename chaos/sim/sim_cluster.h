@@ -54,6 +54,7 @@ class SimCluster {
   ~SimCluster();
 
   static std::vector<NodeId> Ids(int nodes);
+  static std::string AddressOf(const NodeId& id) { return id + ":7001"; }
   int size() const { return static_cast<int>(machines_.size()); }
   // The number of members that the cluster starts with. They are the nodes 0 to members() - 1.
   int members() const { return settings_.nodes; }

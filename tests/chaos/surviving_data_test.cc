@@ -58,5 +58,14 @@ TEST_F(SurvivingDataTest, CopyBeforeUnreadablePaddingStillShowsTheLastBatch) {
   EXPECT_FALSE(FindSurvivingData(disk_, "d").loss_is_invisible);
 }
 
+TEST_F(SurvivingDataTest, UnreadableSectorHidesTheEndOnlyIfItsPageReachesIt) {
+  while (log_->stats().end < 9000) Store("abc");
+  disk_.Inflict(SimDisk::Damage::kUnreadableSector, "d/raft.end", wal::kLogEndSlotBytes - 1);
+  disk_.Inflict(SimDisk::Damage::kUnreadableSector, "d/raft.wal", 8191);
+  EXPECT_FALSE(FindSurvivingData(disk_, "d").end_is_unknown);
+  disk_.Inflict(SimDisk::Damage::kUnreadableSector, "d/raft.wal", 8192);
+  EXPECT_TRUE(FindSurvivingData(disk_, "d").end_is_unknown);
+}
+
 }  // namespace
 }  // namespace raftly
