@@ -14,6 +14,7 @@
 #include <csignal>
 #include <filesystem>
 #include <fstream>
+#include <sstream>
 #include <string_view>
 
 #include "base/os/os.h"
@@ -63,6 +64,15 @@ bool IsZombie(pid_t pid) {
   return sysctl(name, 4, &info, &size, nullptr, 0) == 0 && info.kp_proc.p_stat == SZOMB;
 }
 
+// Returns the variables, each ended by a zero byte. The program's arguments precede them.
+std::istringstream OpenEnvironment(pid_t pid) {
+  int name[] = {CTL_KERN, KERN_PROCARGS2, pid};
+  auto size = static_cast<size_t>(sysconf(_SC_ARG_MAX));
+  std::string bytes(size, '\0');
+  bytes.resize(sysctl(name, 3, bytes.data(), &size, nullptr, 0) == 0 ? size : 0);
+  return std::istringstream(bytes);
+}
+
 #else
 
 int OpenProcess(pid_t pid) { return static_cast<int>(syscall(SYS_pidfd_open, pid, 0)); }
@@ -77,6 +87,8 @@ bool IsZombie(pid_t pid) {
   }
   return false;
 }
+
+std::ifstream OpenEnvironment(pid_t pid) { return std::ifstream("/proc/" + std::to_string(pid) + "/environ"); }
 
 #endif
 
@@ -93,6 +105,14 @@ bool ProcessWatch::Ended() {
   pollfd process{.fd = fd_, .events = POLLIN, .revents = 0};
   ended_ = fd_ >= 0 ? poll(&process, 1, 0) > 0 : (kill(pid_, 0) != 0 && errno == ESRCH) || IsZombie(pid_);
   return ended_;
+}
+
+bool HasInEnvironment(pid_t pid, std::string_view variable) {
+  auto environment = OpenEnvironment(pid);
+  for (std::string found; std::getline(environment, found, '\0');) {
+    if (found == variable) return true;
+  }
+  return false;
 }
 
 #ifdef __APPLE__
@@ -127,6 +147,20 @@ TcpStatus TcpStatusOf(int fd) {
   getsockopt(fd, IPPROTO_TCP, TCP_CONNECTION_INFO, &info, &size);
   return {.established = info.tcpi_state == kEstablished, .bytes_received = info.tcpi_rxbytes};
 }
+
+std::vector<Process> ListProcesses() {
+  int name[] = {CTL_KERN, KERN_PROC, KERN_PROC_ALL};
+  size_t size = 0;
+  if (sysctl(name, 3, nullptr, &size, nullptr, 0) != 0) return {};
+  std::vector<kinfo_proc> all(2 * size / sizeof(kinfo_proc));  // with room for processes that start meanwhile
+  size = all.size() * sizeof(kinfo_proc);
+  all.resize(sysctl(name, 3, all.data(), &size, nullptr, 0) == 0 ? size / sizeof(kinfo_proc) : 0);
+  std::vector<Process> processes;
+  for (const kinfo_proc& one : all) processes.push_back({one.kp_proc.p_pid, one.kp_eproc.e_ppid});
+  return processes;
+}
+
+bool HasSocket(pid_t /*pid*/, int /*fd*/, ino_t /*inode*/) { return false; }
 
 void NameThisThread(const std::string& name) { pthread_setname_np(name.substr(0, kMaxThreadNameLength).c_str()); }
 
@@ -174,6 +208,29 @@ TcpStatus TcpStatusOf(int fd) {
   socklen_t size = sizeof info;
   getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &size);
   return {.established = info.tcpi_state == kEstablished, .bytes_received = info.tcpi_bytes_received};
+}
+
+std::vector<Process> ListProcesses() {
+  std::error_code error;
+  // The /proc of another PID namespace has ids that would mean other processes here.
+  if (std::filesystem::read_symlink("/proc/self", error) != std::to_string(getpid())) return {};
+  std::vector<Process> processes;
+  for (std::filesystem::directory_iterator entry("/proc", error), end; entry != end; entry.increment(error)) {
+    Process process;
+    if (!(std::istringstream(entry->path().filename().string()) >> process.pid)) continue;
+    std::string stat;  // PID (NAME) STATE PARENT ..., where NAME may contain any character
+    std::getline(std::ifstream(entry->path() / "stat"), stat, '\0');
+    char state = 0;
+    if (std::istringstream(stat.substr(stat.rfind(')') + 1)) >> state >> process.parent) processes.push_back(process);
+  }
+  return processes;
+}
+
+// Unlike stat, readlink cannot hang on a file of an unreachable file server.
+bool HasSocket(pid_t pid, int fd, ino_t inode) {
+  std::error_code ignored;
+  return std::filesystem::read_symlink("/proc/" + std::to_string(pid) + "/fd/" + std::to_string(fd), ignored) ==
+         "socket:[" + std::to_string(inode) + "]";
 }
 
 void NameThisThread(const std::string& name) {

@@ -6,7 +6,7 @@ target_link_libraries(raftly_client PUBLIC raftly_options absl::status absl::sta
 if(NOT RAFTLY_BUILD_SERVER)
   return()
 endif()
-add_library(raftly_client_cli STATIC backup.cc command_line.cc commands.cc members.cc health.cc import.cc lock.cc table.cc)
+add_library(raftly_client_cli STATIC backup.cc command_line.cc commands.cc members.cc health.cc import.cc lock.cc locked_command.cc table.cc)
 target_link_libraries(raftly_client_cli PUBLIC raftly::client raftly_http_client raftly_storage PRIVATE raftly_base raftly_json raftly_os absl::strings)
 
 # The command-line client.

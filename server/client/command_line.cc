@@ -311,6 +311,8 @@ absl::Status SetOperands(const std::vector<std::string>& operands, ClientCommand
       command.key = first;
       command.program.assign(operands.begin() + 1, operands.end());
       if (command.ttl.count() == 0) command.ttl = kDefaultLockTtl;
+      // Otherwise NAME/ would look like the lock NAME, but not exclude it.
+      if (first.ends_with('/')) return absl::InvalidArgumentError("the lock's name must not end with a slash");
       return first.empty() ? absl::InvalidArgumentError("the lock's name is empty") : absl::OkStatus();
     case Verb::kBackup:
     case Verb::kImport:

@@ -1,6 +1,6 @@
 // This process becomes the command, so signals, terminals and exit statuses work as they do without a lock. A detached
-// process, the keeper, holds the lease. A socket pair links the two. The command inherits its end, as with flock(1), so
-// the keeper can also wait for the programs that the command has started.
+// process, the keeper, holds the lease. A socket pair links the two. The command inherits its end, which helps the
+// keeper to find the programs that the command has started (locked_command.h).
 #include "server/client/lock.h"
 
 #include <fcntl.h>
@@ -13,6 +13,7 @@
 #include <cerrno>
 #include <csignal>
 #include <cstring>
+#include <filesystem>
 #include <future>
 #include <map>
 #include <optional>
@@ -23,9 +24,9 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "base/os/os.h"
 #include "base/parse_number.h"
 #include "server/client/endpoints.h"
+#include "server/client/locked_command.h"
 
 namespace raftly {
 namespace {
@@ -166,52 +167,6 @@ class QueueEntry {
   uint64_t read_at_ = 0;  // the log index at which the last complete ReadQueue began
 };
 
-// The keeper's view of the command, and of the programs that it has started.
-class LockedCommand {
- public:
-  LockedCommand(pid_t pid, int link) : pid_(pid), link_(link), process_(pid) {}
-
-  void Tell(const Turn& turn) const { std::ignore = write(link_, &turn, sizeof turn); }
-
-  // The link alone would not do, because some programs close the descriptors that they inherit.
-  bool Runs() { return !OwnProcessEnded() || LinkIsOpen(); }
-
-  // Call this often: it notes when the ids become free for other processes, which Signal must not hit.
-  bool OwnProcessEnded() {
-    if (!process_.Ended()) return false;
-    group_gone_ = group_gone_ || kill(-pid_, 0) != 0;
-    return true;
-  }
-
-  bool GroupMayExist() { return !OwnProcessEnded() || !group_gone_; }
-
-  // A group with the command's id is one that the command has created, so it is never that of the caller.
-  void Signal(int number) {
-    const bool ended = OwnProcessEnded();
-    if (!group_gone_ && kill(-pid_, number) == 0 && (ended || getpgid(pid_) == pid_)) return;
-    if (!ended) kill(pid_, number);
-  }
-
-  // Returns a text like "pid 4711 on web1".
-  std::string Describe() const {
-    char host[256] = {};
-    gethostname(host, sizeof host - 1);
-    return absl::StrCat("pid ", pid_, " on ", host);
-  }
-
- private:
-  bool LinkIsOpen() const {
-    char ignored[4096];
-    const ssize_t size = recv(link_, ignored, sizeof ignored, MSG_DONTWAIT);
-    return size > 0 || (size < 0 && (errno == EAGAIN || errno == EINTR));
-  }
-
-  const pid_t pid_;
-  const int link_;
-  os::ProcessWatch process_;
-  bool group_gone_ = false;
-};
-
 // Opens /dev/null as `fd`.
 void Discard(int fd) {
   const int null = open("/dev/null", O_RDWR);
@@ -230,24 +185,28 @@ void LeaveCapturedOutput() {
 // The keeper's process ends without waiting for its other threads, so this object is never destroyed.
 class Keeper {
  public:
-  Keeper(client::Client& client, const ClientCommand& options, pid_t pid, int link, const LockReport& report)
-      : client_(client), options_(options), command_(pid, link), report_(report) {}
+  Keeper(client::Client& client, const ClientCommand& options, LockedCommand& command, int link,
+         const LockReport& report)
+      : client_(client), options_(options), command_(command), link_(link), report_(report) {}
 
   [[noreturn]] void Run() {
     const absl::Status acquired = Acquire();
     if (acquired.ok()) {
-      command_.Tell({.lease = lease_, .token = entry_->token()});
+      command_.SetLease(lease_);
+      Tell({.lease = lease_, .token = entry_->token()});
       Hold();
     }
     const int exit_status = acquired.ok() || !command_.Runs() ? 0 : report_(CommandDidNotRun(acquired));
     const std::future<void> released = InBackground([this] { Release(); });
     if (released.wait_for(kMaxReleaseWait) != std::future_status::ready) LeaveCapturedOutput();
-    if (exit_status != 0) command_.Tell({.exit_status = exit_status});
+    if (exit_status != 0) Tell({.exit_status = exit_status});
     released.wait();
     _exit(0);
   }
 
  private:
+  void Tell(const Turn& turn) const { std::ignore = write(link_, &turn, sizeof turn); }
+
   // Without a keep-alive, the command gets TERM and KILL when these parts of the time to live are left.
   bool TimeForTerm() const { return held_->time_left() <= options_.ttl / 4; }
   bool TimeForKill() const { return held_->time_left() <= options_.ttl / 10; }
@@ -279,10 +238,10 @@ class Keeper {
 
   void Hold() {
     key_loss_ = InBackground([this] { entry_->AwaitLoss(); });
-    while (CommandRuns() && !IsReady(key_loss_) && !TimeForTerm()) Pause();
-    if (command_.Runs()) EndCommand();
-    // Programs outside the group have got no signal. The lease often still exists, and then continues to cover them.
-    while (CommandRuns()) Pause();
+    // Daemons and programs of other users outlive EndCommand. The lease often still exists, and then covers them.
+    for (bool has_signalled = false; CommandRuns(); Pause()) {
+      if ((IsReady(key_loss_) || TimeForTerm()) && !std::exchange(has_signalled, true)) EndCommand();
+    }
   }
 
   bool CommandRuns() {
@@ -298,14 +257,13 @@ class Keeper {
     const std::jthread reporter([&] {
       report_(absl::UnavailableError(absl::StrCat("ending the command, because the lock may be lost: ", why)));
     });
-    command_.Signal(SIGTERM);
-    command_.Signal(SIGCONT);  // a stopped program would not react
+    command_.Terminate();
     // A keep-alive that succeeds after all does not save a command that has got TERM.
     Clock::time_point end = Clock::now() + options_.ttl / 4 - options_.ttl / 10;
-    for (; (command_.Runs() || command_.GroupMayExist()) && !TimeForKill() && Clock::now() < end; Pause()) {
+    for (; command_.Runs() && !TimeForKill() && Clock::now() < end; Pause()) {
       if (IsReady(key_loss_)) end = std::min(end, Clock::now() + kGraceWithoutKey);
     }
-    command_.Signal(SIGKILL);
+    command_.Kill();
   }
 
   void Release() {
@@ -319,7 +277,8 @@ class Keeper {
 
   client::Client& client_;
   const ClientCommand& options_;
-  LockedCommand command_;
+  LockedCommand& command_;
+  const int link_;
   const LockReport& report_;
   uint64_t lease_ = 0;
   std::promise<absl::Status> lease_loss_;
@@ -340,6 +299,16 @@ void Detach() {
   if (fcntl(STDERR_FILENO, F_GETFD) < 0) Discard(STDERR_FILENO);
 }
 
+// The keeper must not keep the caller's pipes open, nor pass for a program under an outer lock. Our own descriptors
+// differ from the inherited ones in that they are closed on exec.
+void DiscardInheritedDescriptors() {
+  std::error_code error;
+  for (std::filesystem::directory_iterator entry("/dev/fd", error), end; entry != end; entry.increment(error)) {
+    const int fd = ParseNumber<int>(entry->path().filename().string()).value_or(-1);
+    if (fd > STDERR_FILENO && fcntl(fd, F_GETFD) == 0) Discard(fd);
+  }
+}
+
 // Returns the command's end of the link.
 absl::StatusOr<int> StartKeeper(client::Client& client, const ClientCommand& command, const LockReport& report) {
   const auto failure = [] {
@@ -348,26 +317,26 @@ absl::StatusOr<int> StartKeeper(client::Client& client, const ClientCommand& com
   int link[2];
   if (socketpair(AF_UNIX, SOCK_STREAM, 0, link) != 0) return failure();
   for (int& end : link) {
-    const int moved = fcntl(end, F_DUPFD, kFirstLinkDescriptor);
+    const int moved = fcntl(end, F_DUPFD_CLOEXEC, kFirstLinkDescriptor);
     if (moved < 0) return failure();
     close(std::exchange(end, moved));
   }
   const pid_t pid = getpid(), child = fork();
   if (child < 0) return failure();
   if (child == 0) {
-    close(link[0]);
     Detach();
-    Keeper(client, command, pid, link[1], report).Run();
+    DiscardInheritedDescriptors();
+    LockedCommand locked(pid, link[0], link[1]);
+    Keeper(client, command, locked, link[1], report).Run();
   }
   close(link[1]);
+  fcntl(link[0], F_SETFD, 0);  // the command inherits it
   waitpid(child, nullptr, 0);
   return link[0];
 }
 
 // Returns only if the program cannot be started.
 int Exec(std::vector<std::string> words, const LockReport& report) {
-  // At a terminal the shell decides about groups, because only the foreground group can read it and gets Ctrl-C.
-  if (open("/dev/tty", O_RDONLY | O_CLOEXEC) < 0) setpgid(0, 0);
   std::vector<char*> arguments(words.size() + 1);
   std::ranges::transform(words, arguments.begin(), [](std::string& word) { return word.data(); });
   execvp(arguments.front(), arguments.data());
@@ -390,6 +359,7 @@ int ExecWithLock(client::Client& client, const ClientCommand& command, const Loc
   if (read(*link, &turn, sizeof turn) != sizeof turn)
     return report(CommandDidNotRun(absl::InternalError("the process that should hold the lock has ended")));
   if (turn.exit_status != 0) return static_cast<int>(turn.exit_status);
+  setenv(LockedCommand::VariableOf(getpid(), turn.lease).c_str(), "1", 1);
   setenv("RAFTLY_LOCK_KEY", absl::StrCat(command.key, "/", turn.lease).c_str(), 1);
   setenv("RAFTLY_LOCK_TOKEN", absl::StrCat(turn.token).c_str(), 1);
   return Exec(command.program, report);

@@ -4,6 +4,7 @@ import contextlib
 import json
 import os
 import pathlib
+import shlex
 import signal
 import socket
 import subprocess
@@ -51,11 +52,17 @@ def has_ended(pid):
     return True
 
 
+def from_python(command, call="run"):
+    """Returns a shell command that starts `command` as Python does: without the descriptors that it has inherited."""
+    return shlex.join([sys.executable, "-c", f"import subprocess; subprocess.{call}({shlex.split(command)})"])
+
+
 class LockTest(CommandTest):
     # Runs the client in the group of a shell, which then prints the client's status.
     CALLER = ("sh", "-c", '"$@"; echo status $?', "caller")
-    # Prints the pid of a child that ignores TERM, and waits for it.
-    STUBBORN_CHILD = """sh -c 'trap "" TERM; echo $$; exec sleep 1000' & wait"""
+    # Prints its pid, and ignores TERM and the end of its terminal.
+    STUBBORN = """sh -c 'trap "" TERM HUP; echo $$; exec sleep 1000'"""
+    STUBBORN_CHILD = f"{STUBBORN} & wait"
 
     def locked(self, script, *flags, ttl=600, **options):
         return self.start("lock", self.name, "-ttl", str(ttl), *flags, "--", "sh", "-c", script, **options)
@@ -95,7 +102,8 @@ class LockTest(CommandTest):
         self.assertEqual(list(self.stored().values()), [f"pid {holder.pid} on {socket.gethostname()}"])
 
     def test_name_and_command_must_be_separated(self):
-        for arguments in (["--", "touch", "ran"], ["a", "touch", "ran"], ["a", "--"], ["", "--", "touch", "ran"]):
+        for arguments in (["--", "touch", "ran"], ["a", "touch", "ran"], ["a", "--"], ["", "--", "touch", "ran"],
+                          ["a/", "--", "touch", "ran"]):
             self.assertEqual(self.finish(self.start("lock", *arguments))[0], 1)
         self.assertFalse((self.folder / "ran").exists())
 
@@ -179,7 +187,7 @@ class LockTest(CommandTest):
         self.assertEqual(self.finish(holder), (0, ""))
         self.await_queue(0)
 
-    def test_revocation_or_change_of_the_key_kills_the_group_of_the_command_but_not_its_caller(self):
+    def test_revocation_or_change_of_the_key_kills_the_command_and_its_child_but_not_its_caller(self):
         for take in (self.revoke, lambda: self.client.delete(*self.stored()), lambda: self.client.put(*self.stored(), "")):
             holder = self.locked(self.STUBBORN_CHILD, prefix=self.CALLER)
             child = self.read_pid(holder)
@@ -216,17 +224,61 @@ class LockTest(CommandTest):
             self.assertEqual(self.finish(self.locked("true", address=server.address, deadline=4 * TIMEOUT))[0], 1)
             subprocess.run(["pkill", "-KILL", "-f", f"lock {self.name} "], check=True)
 
-    def test_at_a_terminal_signals_go_to_the_group_of_the_command_but_never_to_that_of_its_caller(self):
+    def test_at_a_terminal_signals_reach_the_children_of_the_command_but_never_its_caller(self):
         holder = self.locked(self.STUBBORN_CHILD, **self.terminal()[1])
         child = self.read_pid(holder)
         self.revoke()
         self.assertTrue(eventually(lambda: has_ended(child)))
 
         options = self.terminal()[1]
-        holder = self.locked("echo; exec sleep 1000", stdin=options["stdin"], prefix=options["prefix"] + self.CALLER)
-        holder.stdout.readline()
+        holder = self.locked(self.STUBBORN_CHILD, stdin=options["stdin"], prefix=options["prefix"] + self.CALLER)
+        child = self.read_pid(holder)
         self.revoke()
+        self.assertTrue(eventually(lambda: has_ended(child)))
         self.assertIn("status 143", self.finish(holder)[1])
+
+    def test_program_of_the_command_holds_the_lock_and_is_killed_however_it_was_started(self):
+        for script in (f"timeout 1000 {self.STUBBORN}; true",
+                       from_python(f"env -i setsid {self.STUBBORN}"),  # only its parent shows whose it is
+                       from_python(self.STUBBORN, call="Popen"),  # only its environment
+                       "exec setsid " + from_python(self.STUBBORN, call="Popen"),
+                       f"env -i {self.STUBBORN} &"):  # only its descriptor
+            with self.subTest(script):
+                child = self.read_pid(self.locked(script, prefix=("sh", "-c", '"$@"; true', "caller")))
+                self.assert_busy()
+                self.await_queue(1)
+                self.revoke()
+                self.assertTrue(eventually(lambda: has_ended(child)))
+
+    def test_loss_of_the_outer_lock_ends_a_nested_command_and_releases_its_lock(self):
+        inner = f"{self.name}-inner"
+        client = shlex.join([str(program("raftly-client")), "-deadline", str(TIMEOUT), ",".join(self.cluster.addresses)])
+        child = self.read_pid(self.locked(f"{client} lock {inner} -ttl 600 -- {self.STUBBORN}; true"))
+        self.revoke()
+        self.assertTrue(eventually(lambda: has_ended(child) and not self.client.list(inner).keys))
+
+    def test_loss_spares_a_daemon_and_a_neighbour_that_has_the_same_key(self):
+        # The neighbour stands for a command that has got the same key from another cluster.
+        caller = ("sh", "-c", '"$@" & read key; RAFTLY_LOCK_KEY=$key ' + self.STUBBORN, "caller")
+        holder = self.locked(f"(setsid {self.STUBBORN} &) | head -1; {self.STUBBORN}", prefix=caller)
+        daemon, child = self.read_pid(holder), self.read_pid(holder)
+        print(*self.stored(), file=holder.stdin, flush=True)
+        neighbour = self.read_pid(holder)
+        self.revoke()
+        self.assertTrue(eventually(lambda: has_ended(child)))
+        self.assertEqual(self.finish(self.locked("true")), (0, ""))
+        self.assertEqual((has_ended(daemon), has_ended(neighbour)), (False, False))
+
+    def test_signal_for_the_group_of_the_caller_ends_the_command_and_frees_the_lock(self):
+        caller = self.locked(self.STUBBORN_CHILD, prefix=self.CALLER)
+        self.read_pid(caller)
+        os.killpg(caller.pid, signal.SIGKILL)
+        self.await_queue(0)
+
+    def test_daemon_that_leaves_the_session_and_the_descriptor_does_not_hold_the_lock(self):
+        daemon = self.read_pid(self.locked(from_python(f"setsid {self.STUBBORN}", call="Popen")))
+        self.await_queue(0)
+        self.assertFalse(has_ended(daemon))
 
     def test_command_of_a_script_reads_the_terminal_and_gets_ctrl_c(self):
         keyboard, options = self.terminal()

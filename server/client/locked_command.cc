@@ -1,0 +1,119 @@
+#include "server/client/locked_command.h"
+
+#include <sys/resource.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <csignal>
+#include <cstdint>
+#include <iterator>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+
+namespace raftly {
+
+LockedCommand::LockedCommand(pid_t pid, int command_end, int keeper_end)
+    : pid_(pid), session_(getsid(pid)), command_end_(command_end), keeper_end_(keeper_end), process_(pid) {
+  struct stat info {};
+  if (fstat(command_end, &info) == 0) command_end_inode_ = info.st_ino;
+  close(command_end);
+  // Each target takes a descriptor.
+  const rlimit highest{os::HighestDescriptorLimit(), os::HighestDescriptorLimit()};
+  setrlimit(RLIMIT_NOFILE, &highest);
+}
+
+std::string LockedCommand::VariableOf(pid_t pid, uint64_t lease) {
+  return absl::StrCat("RAFTLY_LOCK_", pid, "_", lease);
+}
+
+bool LockedCommand::Runs() {
+  return !process_.Ended() || LinkIsOpen() ||
+         std::ranges::any_of(targets_, [](auto& target) { return !target.second.Ended(); }) || AnyProcessHasVariable();
+}
+
+void LockedCommand::Terminate() {
+  FindTargets();
+  Signal(SIGTERM);
+  Signal(SIGCONT);  // a stopped program would not react
+}
+
+void LockedCommand::Kill() {
+  FindTargets();
+  // A process can fork between the search and the signal.
+  do {
+    Signal(SIGKILL);
+  } while (FindTargets());
+}
+
+std::string LockedCommand::Describe() const {
+  char host[256] = {};
+  gethostname(host, sizeof host - 1);
+  return absl::StrCat("pid ", pid_, " on ", host);
+}
+
+bool LockedCommand::LinkIsOpen() const {
+  char ignored[4096];
+  const ssize_t size = recv(keeper_end_, ignored, sizeof ignored, MSG_DONTWAIT);
+  return size > 0 || (size < 0 && (errno == EAGAIN || errno == EINTR));
+}
+
+// The command may have begun a session of its own.
+bool LockedCommand::IsInSession(pid_t pid) const {
+  const pid_t session = getsid(pid);
+  return session == session_ || session == pid_;
+}
+
+bool LockedCommand::HasVariable(pid_t pid) const { return IsInSession(pid) && os::HasInEnvironment(pid, variable_); }
+
+bool LockedCommand::AnyProcessHasVariable() {
+  if (variable_.empty()) return false;
+  if (last_with_variable_ != 0 && HasVariable(last_with_variable_)) return true;
+  // One search can miss a process that is just being started.
+  for (int search = 0; search < 2; ++search) {
+    for (const os::Process& process : os::ListProcesses()) {
+      if (!HasVariable(process.pid)) continue;
+      last_with_variable_ = process.pid;
+      return true;
+    }
+  }
+  return false;
+}
+
+bool LockedCommand::FindTargets() {
+  // The id of a process that has ended may already belong to another one.
+  for (auto target = targets_.begin(); target != targets_.end();)
+    target = target->second.Ended() ? targets_.erase(target) : std::next(target);
+  const size_t known = targets_.size();
+  for (const auto& [pid, parent] : os::ListProcesses()) {
+    if (HasVariable(pid) || (IsInSession(pid) && os::HasSocket(pid, command_end_, command_end_inode_))) AddTarget(pid);
+  }
+  // Take a new list, because a child that it lacks can escape when our signal ends its parent.
+  const std::vector<os::Process> processes = os::ListProcesses();
+  for (size_t size = SIZE_MAX; std::exchange(size, targets_.size()) != targets_.size();) {
+    for (const auto& [pid, parent] : processes) {
+      if (parent == pid_ ? !process_.Ended() : targets_.contains(parent)) AddTarget(pid);
+    }
+  }
+  return targets_.size() > known;
+}
+
+void LockedCommand::AddTarget(pid_t pid) {
+  if (pid == pid_ || pid == getpid()) return;
+  const auto [target, is_new] = targets_.try_emplace(pid, pid);
+  if (is_new && target->second.Ended()) targets_.erase(target);
+}
+
+// The command comes first, so that a script does not go on to its next line.
+void LockedCommand::Signal(int number) {
+  if (!process_.Ended()) kill(pid_, number);
+  for (auto& [pid, process] : targets_) {
+    if (!process.Ended()) kill(pid, number);
+  }
+}
+
+}  // namespace raftly

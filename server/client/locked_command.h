@@ -1,0 +1,62 @@
+// How the keeper of a lock (lock.cc) finds the command's programs, to wait for them and to end them.
+//
+// A process group would not do. At a terminal it belongs to the caller, and programs such as timeout(1) leave it. So a
+// process counts if it has inherited the command's end of a socket pair, as with flock(1). Many programs close that for
+// their children, so the lock's variable in the environment counts too, except for daemons, which leave the session.
+#pragma once
+
+#include <sys/types.h>
+
+#include <cstdint>
+#include <map>
+#include <string>
+
+#include "base/os/os.h"
+
+namespace raftly {
+
+// Not thread-safe.
+class LockedCommand {
+ public:
+  // Takes the two ends of the socket pair, and closes `command_end`, which the process `pid` has under the same number.
+  LockedCommand(pid_t pid, int command_end, int keeper_end);
+
+  // The command must get this variable, with the value 1. A nested lock, or one of another cluster, has another name.
+  static std::string VariableOf(pid_t pid, uint64_t lease);
+  // Call this before the command starts.
+  void SetLease(uint64_t lease) { variable_ = VariableOf(pid_, lease) + "=1"; }
+
+  // Whether the command or one of its programs runs. Does not wait.
+  bool Runs();
+  bool OwnProcessEnded() { return process_.Ended(); }
+  // These send TERM and KILL to the command, to its programs, and to all their descendants. They spare daemons,
+  // which may serve others too.
+  void Terminate();
+  void Kill();
+
+  // Returns a text like "pid 4711 on web1".
+  std::string Describe() const;
+
+ private:
+  bool LinkIsOpen() const;
+  bool IsInSession(pid_t pid) const;
+  bool HasVariable(pid_t pid) const;
+  bool AnyProcessHasVariable();
+  // Adds to `targets_`, and returns whether it has found a new process.
+  bool FindTargets();
+  void AddTarget(pid_t pid);
+  void Signal(int number);
+
+  const pid_t pid_;
+  const pid_t session_;
+  const int command_end_;
+  const int keeper_end_;
+  ino_t command_end_inode_ = 0;
+  std::string variable_;
+  os::ProcessWatch process_;
+  pid_t last_with_variable_ = 0;  // saves the search while this process lives
+  // The other processes that are being ended. Once its parent has ended, a process might not be found again.
+  std::map<pid_t, os::ProcessWatch> targets_;
+};
+
+}  // namespace raftly
