@@ -26,11 +26,9 @@ PeerVerifier::Verdict PeerVerifier::Check(const Request& request, const RaftCore
 
   if (std::string evidence = FindEvidenceOfOldCopy(from, header, core); !evidence.empty())
     return {Kind::kOldCopy, std::move(evidence)};
+  if (header.wants_peer_info && std::holds_alternative<IdentifyRequest>(request)) return {Kind::kWantsPeerInfo};
   // Other requests need no check for clones. A clone gets no heartbeats, so it soon asks for votes.
-  if (IsVoteOrIdentify(request)) {
-    if (header.wants_peer_info) return {Kind::kWantsPeerInfo};
-    if (MayBeClone(from, header, now)) return {Kind::kMayBeClone};
-  }
+  if (IsVoteOrIdentify(request) && MayBeClone(from, header, now)) return {Kind::kMayBeClone};
   return {.kind = Kind::kMember, .proven_member = proven};
 }
 

@@ -1056,8 +1056,6 @@ void RaftNode::Impl::Handle(PeerRequest& item) {
       BeginIncarnationAfter(header.to_incarnation, verdict.why);
       return item.reply(PeerRejectedError(verdict.why));
     case Kind::kWantsPeerInfo:
-      // A pre-vote asks this only if its sender has won the election meanwhile.
-      if (std::holds_alternative<VoteRequest>(item.request)) return item.reply(Reply(VoteReply{}));
       return item.reply(Reply(IdentifyReply{.peer_info = OwnPeerInfo()}));
     case Kind::kMayBeClone:
       return CheckForClone(std::move(item));
@@ -1348,6 +1346,9 @@ void RaftNode::Impl::SaveIdentity() {
 
 void RaftNode::Impl::ServeJoin(const JoinRequest& request, ReplyFn reply) {
   const auto refuse = [&](std::string why) { reply(Reply(JoinReply{.refusal = std::move(why)})); };
+  // An empty node has no cluster id, so only the node id shows that it has called the wrong cluster.
+  if (const NodeId& to = request.header.to; !to.empty() && to != core_->self())
+    return refuse("its address for " + to + " leads to " + core_->self());
   if (const absl::Status valid = CheckAddress(request.address, config_.address_form); !valid.ok())
     return refuse(std::string(valid.message()));
   if (!IsUniqueId(request.header.incarnation)) return refuse("its incarnation is invalid");

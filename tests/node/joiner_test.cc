@@ -66,5 +66,26 @@ TEST(Joiner, AsksAgainIfOnlyItsMarkerHasReachedTheDisk) {
   EXPECT_EQ(again.node.status().last_index, Index{1});
 }
 
+TEST(Joiner, IsAddedOnlyByTheNodeThatItHasAddressed) {
+  FaultyFiles files;
+  NodeConfig config{.core = {.self = "a"}, .data_dir = "data"};
+  config.first_members["a"].peer_address = "a:1";
+  config.accepts_joins = true;
+  ScriptedNode member(config, files);
+  ASSERT_TRUE(member.node.Start().ok());
+  member.loop.Advance(2s);
+  JoinReply answer;
+  const auto ask = [&](const NodeId& to) {
+    member.transport.Deliver(JoinRequest{"d", "d:1", {.to = to, .incarnation = UniqueId(4, 4)}},
+                             [&](const absl::StatusOr<Reply>& reply) { answer = std::get<JoinReply>(*reply); });
+    member.loop.Advance(1s);
+  };
+  ask("b");
+  EXPECT_EQ(answer, JoinReply{.refusal = "its address for b leads to a"});
+  EXPECT_FALSE(member.node.status().members->nodes.contains("d"));
+  ask("a");
+  EXPECT_TRUE(member.node.status().members->nodes.contains("d"));
+}
+
 }  // namespace
 }  // namespace raftly::testing

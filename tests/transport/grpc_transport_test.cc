@@ -89,6 +89,20 @@ struct GrpcTransportTest : testing::Test {
   std::optional<Node> b, a;
 };
 
+TEST_F(GrpcTransportTest, RequestWithAHugeNameDoesNotReachTheNode) {
+  const std::string huge(100'000, 'x'), longest_id(128, 'x'), longest_address = std::string(253, 'x') + ":65535";
+  Node node;
+  ASSERT_TRUE(node.transport.Start([](const Request&, ReplyFn reply) { reply(absl::AbortedError("arrived")); }).ok());
+  a->transport.SetPeers({{"c", node.address()}});
+  for (const Request& request : std::vector<Request>{
+           Vote(huge), Append(huge), JoinRequest{"a", huge}, IdentifyRequest{"a", {.cluster_id = huge}},
+           IdentifyRequest{"a", {.to = huge}}, IdentifyRequest{"a", {.incarnation = huge}},
+           IdentifyRequest{"a", {.to_incarnation = huge}}}) {
+    EXPECT_EQ(a->CodeOf("c", request), absl::StatusCode::kInvalidArgument);
+  }
+  EXPECT_EQ(a->CodeOf("c", JoinRequest{longest_id, longest_address, {.to = longest_id}}), absl::StatusCode::kAborted);
+}
+
 TEST_F(GrpcTransportTest, CallsGoToCurrentAddressesOfPeers) {
   const auto arrives_at = [&](Node& node) {
     CallB(AppendRequest{.term = {1}, .leader = "a"});

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstddef>
 
 namespace raftly {
 
@@ -13,6 +14,8 @@ inline constexpr int kMaxReceiveBytes = 64 << 20;
 // memory, so the fields are counted first. Our own requests have fewer than 10,000.
 inline constexpr int kMaxRequestBytes = 16 << 20;
 inline constexpr int kMaxRequestFields = 100'000;
+// The limit for each id and address in a request. Errors and log lines repeat them, also for a non-member.
+inline constexpr size_t kMaxNameBytes = 512;
 // The limit on the open calls of one incoming connection. Further calls wait at the sender.
 inline constexpr int kMaxCallsPerConnection = 32;
 

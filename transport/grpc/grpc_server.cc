@@ -5,6 +5,7 @@
 #include <grpc/support/time.h>
 #include <grpcpp/grpcpp.h>
 
+#include <algorithm>
 #include <chrono>
 #include <deque>
 #include <optional>
@@ -76,6 +77,13 @@ grpc::ByteBuffer Serialized(const Message& message) {
 grpc::Status ToGrpc(const absl::Status& status) {
   // gRPC and Abseil use the same numbers for status codes.
   return grpc::Status(static_cast<grpc::StatusCode>(status.code()), std::string(status.message()));
+}
+
+size_t LongestName(const Request& request) {
+  const MessageHeader& header = HeaderOf(request);
+  const auto* join = std::get_if<JoinRequest>(&request);
+  return std::max({SenderOf(request).size(), header.to.size(), header.cluster_id.size(), header.incarnation.size(),
+                   header.to_incarnation.size(), join == nullptr ? 0 : join->address.size()});
 }
 
 }  // namespace
@@ -537,6 +545,9 @@ class GrpcServer::Replier {
 
 template <class Numbered>
 void GrpcServer::CheckSender(const Incoming& call, Numbered& message) const {
+  if (message.request.ok() && LongestName(*message.request) > kMaxNameBytes)
+    message.request =
+        absl::InvalidArgumentError(absl::StrCat("ids and addresses have at most ", kMaxNameBytes, " bytes"));
   if (credentials_ == nullptr || !message.request.ok()) return;
   const NodeId claimed = SenderOf(*message.request);
   const std::string error = call.IdentityMismatch(claimed);

@@ -70,8 +70,8 @@ class GrpcServer {
   void OnEvent(CallId id, int what, bool ok);
   void OnReceived(CallId id, bool ok);
   void OnRead(CallId id);
-  // Checks that the caller's TLS certificate belongs to the node that the request claims to be from. If not, replaces
-  // the request in `message` with a PermissionDenied error. Does nothing without TLS.
+  // Replaces the request in `message` with an error if it has a name beyond kMaxNameBytes (InvalidArgument), or if the
+  // caller's TLS certificate does not belong to the node that the request claims to be from (PermissionDenied).
   template <class Numbered>
   void CheckSender(const Incoming& call, Numbered& message) const;
   template <class Numbered>

@@ -56,6 +56,12 @@ TEST_F(PeerVerifierTest, OnlyAMemberGetsPeerInfo) {
   EXPECT_EQ(Check(IdentifyRequest{"z", {.wants_peer_info = true}}), Kind::kNonMember);
 }
 
+TEST_F(PeerVerifierTest, VoteRequestThatWantsPeerInfoIsAnOrdinaryOne) {
+  MessageHeader header = FromB();
+  header.wants_peer_info = true;
+  EXPECT_EQ(Check(Vote("b", header)), Kind::kMember);
+}
+
 TEST_F(PeerVerifierTest, AnUnknownProcessIsACloneIfAnotherOneAnswersAtItsAddress) {
   MessageHeader header = FromB();
   header.run_id = 999;
