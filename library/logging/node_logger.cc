@@ -289,6 +289,7 @@ bool NodeLogger::ShouldSuppress(const ElectionStarted& event) {
   const bool first = search_.campaigns++ == 0;
   if (first)
     search_ = {.campaigns = 1,
+               .last_leader = event.last_leader,
                .since = now_,
                .next_line = now_ + kMinElectionLogInterval,
                .interval = kMinElectionLogInterval};
@@ -308,7 +309,7 @@ void NodeLogger::LogEvent(const ElectionStarted& event) {
   log_.Info(pre_vote ? "pre-vote started" : "election started",
             {{"term", Number(event.term)},
              {"reason", reason},
-             {"last_leader", OrNone(event.last_leader)},
+             {"last_leader", OrNone(search_.last_leader)},
              {"campaigns", std::to_string(search_.campaigns)},
              {"searching_ms", InMilliseconds(now_ - search_.since)}});
 }
@@ -316,8 +317,8 @@ void NodeLogger::LogEvent(const ElectionStarted& event) {
 // The logs of all nodes together name every leader, even while elections are not logged.
 bool NodeLogger::ShouldSuppress(const RoleChanged& event) {
   if (event.from != Role::kLeader && event.to != Role::kLeader) {
-    const bool campaign = event.to != Role::kFollower || event.reason == RoleReason::kHigherTerm;
-    return (campaign && search_.suppressed) || leader_damper_.flapping();
+    const bool ends_logged_campaign = event.to == Role::kFollower && logged_role_ != Role::kFollower;
+    return (!ends_logged_campaign && search_.suppressed) || leader_damper_.flapping();
   }
   if (!leader_damper_.flapping()) return false;
   if (now_ >= leadership_lines_.until) leadership_lines_ = {.until = now_ + std::chrono::minutes(1)};
@@ -326,6 +327,7 @@ bool NodeLogger::ShouldSuppress(const RoleChanged& event) {
 
 void NodeLogger::LogEvent(const RoleChanged& event) {
   if (ShouldSuppress(event)) return;
+  logged_role_ = event.to;
   // The core reacts to a crash of the leader by cutting its timeout short.
   const bool is_early =
       event.reason == RoleReason::kElectionTimeout && election_reason_ == ElectionReason::kLeaderFailureSuspected;

@@ -112,12 +112,14 @@ class NodeLogger : public NodeObserver {
   // Tracks the elections that this node has started since it last had a leader, so that only some of them are logged.
   struct Search {
     uint64_t campaigns = 0;
+    NodeId last_leader;
     Time since;
     Time next_line;
     Duration interval;
     bool suppressed = false;  // if true, no log messages are printed about the start of the current election
   };
   Search search_;
+  Role logged_role_ = Role::kFollower;
   ElectionReason election_reason_ = ElectionReason::kTimeout;  // of the latest campaign
   Configuration logged_configuration_;
   std::optional<Members> members_;

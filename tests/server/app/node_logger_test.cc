@@ -130,6 +130,24 @@ TEST_F(NodeLoggerTest, RepeatedElectionsAreLoggedAtGrowingIntervals) {
   EXPECT_THAT(Lines().at(0), HasSubstr("campaigns=1")) << "a new search for a leader starts a new count";
 }
 
+TEST_F(NodeLoggerTest, ReturnToFollowerIsLoggedOnlyIfTheLogShowsAnotherRole) {
+  const auto campaign_twice_and_follow = [&] {
+    Happens(ElectionStarted{Role::kPreCandidate, Term{2}, ElectionReason::kTimeout, {}});
+    Happens(RoleChanged{Role::kFollower, Role::kPreCandidate, Term{1}, RoleReason::kElectionTimeout});
+    Happens(ElectionStarted{Role::kPreCandidate, Term{2}, ElectionReason::kTimeout, {}});
+    Happens(RoleChanged{Role::kPreCandidate, Role::kFollower, Term{2}, RoleReason::kHigherTerm});
+    return Lines();
+  };
+  EXPECT_THAT(campaign_twice_and_follow().back(), HasSubstr("to=Follower"));
+  EXPECT_THAT(campaign_twice_and_follow(), IsEmpty());
+}
+
+TEST_F(NodeLoggerTest, ElectionNamesTheSameLastLeaderAsItsPreVote) {
+  Happens(ElectionStarted{Role::kPreCandidate, Term{2}, ElectionReason::kTimeout, "b"});
+  Happens(ElectionStarted{Role::kCandidate, Term{2}, ElectionReason::kPreVoteWon, {}});
+  EXPECT_THAT(Lines(), ElementsAre(HasSubstr("last_leader=b"), HasSubstr("last_leader=b")));
+}
+
 TEST_F(NodeLoggerTest, RejectedMessagesAreLoggedPerPeerAndReason) {
   Happens(MessageRejected{"b", InvalidMessage::kNonMember, Term{7}});
   Happens(MessageRejected{"c", InvalidMessage::kNonMember, Term{7}});
