@@ -12,7 +12,7 @@ export const leaderCrash: Scenario = {
     "Isolate the leader from every other node",
     "Wait until the others elect a new leader",
     "Commit an entry under the new leader",
-    "Heal the fault after the auto-heal delay",
+    "Wait for the auto-heal delay, then heal the fault",
     "Wait until the old leader follows and has caught up",
   ],
   explainer: {

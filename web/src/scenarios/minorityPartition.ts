@@ -20,7 +20,7 @@ export const minorityPartition: Scenario = {
     "Isolate a follower from every other node",
     `Write ${KEYS} keys with the majority`,
     "Wait until the isolated node has lost its leader",
-    "Heal the fault after the auto-heal delay",
+    "Wait for the auto-heal delay, then heal the fault",
     "Wait until it has caught up under the same leader",
   ],
   explainer: {

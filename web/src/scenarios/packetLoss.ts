@@ -14,7 +14,7 @@ export const packetLoss: Scenario = {
     "Check that the cluster is healthy",
     "Drop 40% of a follower’s messages",
     `Write ${KEYS} keys`,
-    "Heal the fault after the auto-heal delay",
+    "Wait for the auto-heal delay, then heal the fault",
     "Wait until the follower has caught up",
   ],
   explainer: {

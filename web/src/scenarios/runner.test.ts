@@ -357,7 +357,7 @@ it("adds steps and the verdict to the timeline", async () => {
     "scenario: Check that the cluster is healthy",
     "scenario: Delay a follower’s messages by 300 ms",
     "scenario: Write 5 keys and measure the latency",
-    "scenario: Heal the fault after the auto-heal delay",
+    "scenario: Wait for the auto-heal delay, then heal the fault",
     "scenario: Wait until the follower has caught up",
     "scenario: Slow follower: passed",
   ]);

@@ -14,7 +14,7 @@ export const slowFollower: Scenario = {
     "Check that the cluster is healthy",
     `Delay a follower’s messages by ${DELAY_MS} ms`,
     `Write ${KEYS} keys and measure the latency`,
-    "Heal the fault after the auto-heal delay",
+    "Wait for the auto-heal delay, then heal the fault",
     "Wait until the follower has caught up",
   ],
   explainer: {

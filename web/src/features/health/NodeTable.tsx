@@ -7,7 +7,7 @@ import { useNodeViews } from "@/state/hooks";
 import type { NodeView } from "@/state/nodes";
 
 // Narrow windows leave out the cells with this class.
-const DETAIL = "text-right max-md:hidden";
+const DETAIL = "whitespace-nowrap text-right max-md:hidden";
 
 export function NodeTable() {
   const views = useNodeViews();
