@@ -12,7 +12,7 @@ cd "$(dirname "$0")/.."
 steps=(version ci engine lint files debian containers arm64 upgrade openapi portable debian13 newest macos asan tsan
        mutants sim conformance exhaustive hostile libraries fuzz soak)
 results=build/release-check
-first_supported=0f3f2c92  # has the formats of 0.1.0, and stands in for a release until one is tagged
+first_supported=7a29f5eb  # has the protocol and formats of 0.1.0, and stands in for a release until one is tagged
 version=$(sed -n 's/^project(raftly VERSION \([0-9.]*\).*/\1/p' CMakeLists.txt)
 dated_heading='^## \[[0-9.]+\] - [0-9]{4}-[0-9]{2}-[0-9]{2}$'
 
@@ -67,9 +67,7 @@ step_upgrade() {
   rm -rf "$worktree"
   git worktree add --quiet --force --detach "$worktree" "$release"
   trap 'git worktree remove --force build/last-release' EXIT
-  local build=$worktree/tools/build.sh
-  [[ -e $build ]] || build=$worktree/cmake/build.sh  # its place in older revisions
-  "$build" release "$(nproc)" raftly-server
+  "$worktree/tools/build.sh" release "$(nproc)" raftly-server
   tools/deps.sh server test
   tools/build.sh release "$(nproc)" raftly-server raftly-client
   tests/python.sh tests/compatibility/rolling_upgrade.py "$worktree/bin/raftly-server"
