@@ -955,7 +955,7 @@ void RaftNode::Impl::ProposeForwarded(ForwardRequest request, ReplyFn reply) {
   }
   if (request.commands.empty()) return reply(Reply(ForwardReply{.term = core_->term(), .results = {}}));
   const Time now = Now();
-  const Time deadline = now + std::max(request.timeout, Duration::zero());
+  const Time deadline = now + std::clamp(request.timeout, Duration::zero(), kNever - now);
   auto batch = std::make_shared<ForwardedCommands>(core_->term(), request.commands.size(), std::move(reply));
   for (size_t i = 0; i < request.commands.size(); ++i) {
     ForwardRequest::Command& command = request.commands[i];

@@ -52,6 +52,16 @@ TEST_F(Forwarding, AForwardedWriteReturnsTheResultFromTheLeader) {
       << "the leader applies a write before it acknowledges it";
 }
 
+TEST_F(Forwarding, AWriteWithoutADeadlineDoesNotExpire) {
+  std::promise<absl::Status> result;
+  std::future<absl::Status> status = result.get_future();
+  cluster_.at(follower_).node.Propose("x", kNever,
+                                      [result = std::move(result)](const absl::StatusOr<Applied>& applied) mutable {
+                                        result.set_value(applied.status());
+                                      });
+  EXPECT_EQ(status.get(), absl::OkStatus());
+}
+
 TEST_F(Forwarding, AReadOnAFollowerSeesAllAcknowledgedWrites) {
   for (int i = 0; i < 20; ++i) {
     const std::string command = absl::StrCat("c", i);
