@@ -46,7 +46,6 @@ absl::Status NodeIdentity::CheckAgainstLog(Wal::OpenResult& opened, const std::s
   // Another process may have written the identity file before we locked the directory, so read it again.
   const absl::StatusOr<bool> has_file = LoadFile();
   if (!has_file.ok()) return has_file.status();
-  if (absl::Status status = CheckClusterOfLog(opened.entries); !status.ok()) return status;
   const std::string in_file = incarnation();
   HardState state = opened.hard_state;
   if (state.owner.node.empty()) {
@@ -55,6 +54,8 @@ absl::Status NodeIdentity::CheckAgainstLog(Wal::OpenResult& opened, const std::s
     file_damage_ = absl::NotFoundError(IdentityPath(directory_) + " is missing");
   }
   if (absl::Status status = CheckNode(state.owner.node); !status.ok()) return status;
+  // A cluster id in the log proves nothing yet. Its entry may be uncommitted, and the identity file may have got the
+  // committed id before the log was overwritten. OnCommitted compares the two.
   if (!in_file.empty() && !IsSameDirectory(in_file, state.owner.incarnation)) {
     return IdentityError(
         "the identity file and the log come from different data directories; if the log is the right one, run "
@@ -83,18 +84,6 @@ void NodeIdentity::BeginNextIncarnation(HardState& state) const {
   if (IsLaterIncarnation(incarnation(), owner.incarnation)) owner.incarnation = incarnation();
   owner.incarnation = NextIncarnation(owner.incarnation, run_id());
   state.may_vote = false;
-}
-
-// Checks that the log and the identity file have the same cluster id. Skips the check if the log does not begin at
-// index 1, or if the file has no cluster id yet.
-absl::Status NodeIdentity::CheckClusterOfLog(const Entries& entries) const {
-  if (entries.empty() || entries.front().index != Index{1} || cluster_id().empty()) return absl::OkStatus();
-  for (const Entry& entry : entries) {
-    const auto id = DecodeClusterId(entry);
-    if (!id) continue;
-    return *id == cluster_id() ? absl::OkStatus() : ClusterMismatchError(entry.index, *id);
-  }
-  return absl::OkStatus();
 }
 
 absl::StatusOr<bool> NodeIdentity::OnCommitted(const Entry& entry) {

@@ -4,7 +4,7 @@
 //
 //   NodeIdentity identity(files, "data/node1", "node1", {.incarnation = UniqueId(a, b), .cluster_id = UniqueId(c, d)});
 //   identity.LoadFile();               // before the log is opened: fails if the directory belongs to another node
-//   identity.CheckAgainstLog(opened);  // fails if the log belongs to another cluster; rebuilds the identity file
+//   identity.CheckAgainstLog(opened);  // fails if the log is from another directory; rebuilds the identity file
 //
 // A new node has no cluster id yet, so it accepts requests from any cluster if they are addressed to its node id. It
 // adopts the first cluster id that it finds in a committed entry or a snapshot.
@@ -103,7 +103,6 @@ class NodeIdentity {
   bool IsKnownDirectory(const NodeId& node, const std::string& incarnation,
                         const std::map<NodeId, Member>& in_log) const;
   absl::Status CheckNode(const NodeId& owner) const;
-  absl::Status CheckClusterOfLog(const Entries& entries) const;
   absl::Status ClusterMismatchError(Index index, const std::string& id) const;
   absl::Status IdentityError(const std::string& why) const;
 

@@ -134,14 +134,24 @@ TEST(Directory, AnInterruptedFirstStartCanBeRepeated) {
   }
 }
 
-TEST(Directory, WithTheLogOfAnotherClusterIsRejected) {
+// The first leader has proposed one cluster id, and the second has committed another. This node has saved that id, and
+// then stopped before the new entries or a snapshot had replaced its log.
+TEST(Directory, WithAnotherClusterIdInItsOwnLogIsRejectedOnlyIfThatEntryCommits) {
   FaultyFiles files;
   ASSERT_TRUE(StartOn(files, "node1", Id(1), {ClusterEntry(1, Id(7))}).ok());
-  ASSERT_TRUE(WriteIdentity(files, "d", {Id(7), "node1", Id(1)}).ok());
-  EXPECT_TRUE(StartOn(files, "node1", Id(1)).ok());
   ASSERT_TRUE(WriteIdentity(files, "d", {Id(8), "node1", Id(1)}).ok());
-  const absl::Status rejected = StartOn(files, "node1", Id(1)).status();
-  EXPECT_THAT(std::string(rejected.message()), AllOf(HasSubstr(Id(7)), HasSubstr(Id(8)), HasSubstr("entry 1")));
+  for (const uint64_t committed : {7, 8}) {
+    absl::StatusOr<NodeIdentity> identity = StartOn(files, "node1", Id(1));
+    ASSERT_EQ(identity.status(), absl::OkStatus());
+    EXPECT_EQ(identity->OnCommitted(ClusterEntry(1, Id(committed))).ok(), committed == 8);
+  }
+}
+
+TEST(Directory, WithTheLogOfAnotherClusterIsRejected) {
+  FaultyFiles files;
+  ASSERT_TRUE(StartOn(files, "node1", Id(2), {ClusterEntry(1, Id(7))}).ok());
+  ASSERT_TRUE(WriteIdentity(files, "d", {Id(8), "node1", Id(1)}).ok());
+  EXPECT_THAT(StartOn(files, "node1", Id(1)).status().ToString(), HasSubstr("come from different data directories"));
 }
 
 // ---- The cluster ----------------------------------------------------------------------------------------------------
