@@ -16,7 +16,7 @@ describe.each(scenarios)("$title", ({ id, fault, steps, explainer }) => {
   it("has an id that is valid in a URL", () => expect(id).toMatch(/^[a-z-]+$/));
 
   it("has a step that heals, if and only if it injects a fault", () => {
-    expect(steps.some((step) => step.startsWith("Heal"))).toBe(fault !== undefined);
+    expect(steps.some((step) => step.endsWith("heal the fault"))).toBe(fault !== undefined);
   });
 
   it("has an explanation that cites a section", () => {
