@@ -168,19 +168,22 @@ class ReusedConnection(unittest.TestCase):
             abandoned.set()
             self.assertEqual(client.get("next").value, "next")
 
-    def test_response_that_arrives_on_idle_connection_is_not_returned(self):
+    def test_response_that_arrives_on_idle_connection_is_not_returned(self, tls=False):
+        idle, sent = threading.Event(), threading.Event()
+
         def send_surplus(handler):
             idle.wait()
             handler.send_value("surplus")
             sent.set()
 
-        for tls in (False, True):
-            idle, sent = threading.Event(), threading.Event()
-            with self.subTest(tls=tls), echo_client(tls, after=send_surplus) as client:
-                client.get("first")
-                idle.set()
-                sent.wait()
-                self.assertEqual(client.get("next").value, "next")
+        with echo_client(tls, after=send_surplus) as client:
+            client.get("first")
+            idle.set()
+            sent.wait()
+            self.assertEqual(client.get("next").value, "next")
+
+    def test_response_that_arrives_on_idle_tls_connection_is_not_returned(self):
+        self.test_response_that_arrives_on_idle_connection_is_not_returned(tls=True)
 
     def test_each_thread_gets_its_own_responses(self):
         keys = [str(number) for number in range(400)]
