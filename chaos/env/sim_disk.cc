@@ -449,7 +449,8 @@ absl::StatusOr<SpaceInfo> SimDisk::Space(const std::string&) {
 Duration SimDisk::ServiceTime(Time now) {
   Duration time = random_.Between(settings_.sync_low, settings_.sync_high) + slower_by_;
   if (random_.Chance(settings_.slow_permille)) time += random_.Between(Duration(0), settings_.slow);
-  busy_until_ = std::max(busy_until_, now) + settings_.throughput.TimeFor(std::exchange(uncharged_bytes_, 0));
+  busy_until_ = IdleAt(now);
+  uncharged_bytes_ = 0;
   return std::max(busy_until_ - now + time, stalled_until_ - now);
 }
 

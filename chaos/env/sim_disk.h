@@ -82,6 +82,8 @@ class SimDisk : public FileSystem {
   // Returns the simulated duration of the next write, including its sync. The size of that write is not known yet. As
   // an estimate, this uses the number of bytes written since the previous call.
   Duration ServiceTime(Time now);
+  // Returns when the disk, with its limited throughput, will have finished all writes so far.
+  Time IdleAt(Time now) const { return std::max(busy_until_, now) + settings_.throughput.TimeFor(uncharged_bytes_); }
 
   // Makes all syncs fail after the next `syncs`, so that a simulated crash can fall between any write and its sync.
   // Call Fail() afterwards to simulate the crash itself, or CancelCrash().

@@ -87,7 +87,8 @@ void LivenessChecker::Check(Majority& majority) {
     return;
   }
   // These nodes must make progress within a time limit. Restart the clock whenever a fault hits one of them.
-  for (const int node : majority.nodes) majority.since = std::max(majority.since, cluster_.disturbed_at(node));
+  for (const int node : majority.nodes)
+    majority.since = std::max({majority.since, cluster_.disturbed_at(node), cluster_.recovered_at(node)});
   if (const uint64_t progress = ProgressOf(majority); progress > majority.progress) {
     majority.progress = progress;
     majority.transferred = 0;

@@ -205,6 +205,8 @@ class SimCluster {
   // Records that a fault has just affected the node. The liveness checker then gives the node time to recover.
   void Disturb(int node) { machines_[node]->disturbed_at = scheduler_.now(); }
   Time disturbed_at(int node) const { return machines_[node]->disturbed_at; }
+  // When the node's disk has finished the writes of its last recovery, or will have. A repair rewrites the whole log.
+  Time recovered_at(int node) const { return machines_[node]->recovered_at; }
 
   // ---- Clients. `done` does not run if the node dies first.
 
@@ -269,6 +271,7 @@ class SimCluster {
     bool joins = false;         // the node was started by Join(), so it knows no members at first
     std::vector<int> contacts;  // the nodes that it asks when it joins
     Time disturbed_at{};
+    Time recovered_at{};
     std::optional<DirectoryCopy> old_copy;
     // Extra processes that run on a copy of this node's data. Ended ones are kept, because timers still refer to them.
     std::vector<std::unique_ptr<Clone>> clones;

@@ -89,6 +89,7 @@ void SimCluster::Observer::OnRecovered(const Wal::OpenResult& opened, Duration) 
   Machine& machine = *cluster_.machines_[run_.index];
   machine.disk.ForgetDeletedFiles();
   if (machine.damaged && !run_.disk_was_damaged) machine.damaged = HasDamagedFile(machine.disk);
+  machine.recovered_at = machine.disk.IdleAt(cluster_.scheduler_.now());
   if (cluster_.observer_ != nullptr) cluster_.observer_->OnRecovered(run_.index, opened);
   cluster_.safety_checker_.OnRecovered(run_.index, opened, cluster_.InitialConfiguration(run_.index));
 }

@@ -125,17 +125,17 @@ class SimulationRun {
     progress_.End();
     nemesis_.Stop();
     if (!AwaitScrubbing()) return;
-    const Time began = scheduler_.now();
-    scheduler_.RunUntil(began + settings_.quiet_duration / 4);
+    scheduler_.RunUntil(scheduler_.now() + settings_.quiet_duration / 4);
+    AwaitRecoveries();
     cut_node_ = nemesis_.CutLeaderInbound();
     const Time cut_at = scheduler_.now();
-    scheduler_.RunUntil(began + settings_.quiet_duration / 2);
+    scheduler_.RunUntil(cut_at + settings_.quiet_duration / 4);
     // After the cut, a majority may need a member that is far behind on a slow link. Wait while it makes progress.
     const Index committed = safety_checker_.highest_commit();
     while (cut_node_ >= 0 && workload_.SucceededSince(cut_at) == 0 && safety_checker_.highest_commit() == committed &&
            !scheduler_.stopped() && CatchingUp()) {
     }
-    const Time half = std::max(scheduler_.now(), began + settings_.quiet_duration / 2);
+    const Time half = scheduler_.now();
     const size_t leaderships = safety_checker_.leaderships();
     scheduler_.RunUntil(half + settings_.quiet_duration / 2);
     workload_.End();
@@ -152,6 +152,11 @@ class SimulationRun {
       return Fail(
           {.kind = Violation::kNoWriteSucceeded, .time = settings_.quiet_duration / 2, .context = DescribeNodes()});
     if (AwaitBackgroundWork() && AwaitJoiners()) AwaitAgreement();
+  }
+
+  // Waits until the members' disks have finished what their recoveries so far have written.
+  void AwaitRecoveries() {
+    for (const int node : Members()) scheduler_.RunUntil(cluster_.recovered_at(node));
   }
 
   // Waits until no member asks to join any more. If that takes too long, fails the simulation and returns false.
@@ -261,6 +266,7 @@ class SimulationRun {
     const uint64_t before = applied();
     const bool all_there = before == safety_checker_.highest_commit().value * Members().size();
     if (all_there && cluster_.StableConfiguration() != nullptr) return false;
+    AwaitRecoveries();
     // Wait longer if a membership change is in progress, because it needs several disk syncs to finish.
     const bool stable = cluster_.StableConfiguration() != nullptr;
     scheduler_.RunUntil(scheduler_.now() + 2s + CatchUpAllowance(settings_) +

@@ -94,6 +94,41 @@ TEST(Simulation, AMemberGetsTheTimeToCatchUpOverASlowLink) {
   EXPECT_EQ(RunSimulation({.observer = &script}, FarBehind::SlowLinks()).violation, "");
 }
 
+// Damages the long log of the leader, whose disk then needs half a minute to write the repaired log.
+struct SlowRepair : SimObserver {
+  void OnAttached(const SimScheduler&, SimCluster& cluster) override {
+    const auto at = [&](int second, Task task) {
+      cluster.scheduler().At(Time(std::chrono::seconds(second)), kEnvironment, std::move(task));
+    };
+    for (int second = 2; second < 62; ++second) {
+      at(second, [&cluster, command = PutCommand("large" + std::to_string(second), std::string(50'000, 'x'))] {
+        cluster.Propose(cluster.leader(), command, std::chrono::seconds(5), [](const absl::StatusOr<Applied>&) {});
+      });
+    }
+    at(65, [this, &cluster] {
+      const int node = cluster.leader();
+      cluster.Crash(node, SimDisk::Crash::kProcess);
+      ASSERT_TRUE(cluster.DamageText(node, SimDisk::Damage::kFlippedBit, "large10"));
+      if (restarts) cluster.Start(node);
+    });
+  }
+  std::string Run(int nodes, Duration chaos_duration) {
+    Settings settings{.nodes = nodes, .clients = 1, .chaos_duration = chaos_duration};
+    settings.disks.throughput = {100 << 10};
+    settings.limits.entries_per_append = 2;  // so that the node cannot catch up without acknowledging entries
+    return RunSimulation({.observer = this}, settings).violation;
+  }
+  bool restarts = false;  // otherwise, the node starts when the faults end
+};
+
+TEST(Simulation, AMemberGetsTheTimeToWriteItsRepairedLog) {
+  SlowRepair script;
+  EXPECT_EQ(script.Run(3, std::chrono::seconds(70)), "");
+  EXPECT_EQ(script.Run(2, std::chrono::seconds(70)), "") << "the majority needs it after the faults";
+  script.restarts = true;
+  EXPECT_EQ(script.Run(2, std::chrono::seconds(120)), "") << "the majority needs it during the faults";
+}
+
 TEST(Simulation, AllFaultsEndOnDisksThatAreNotInUseToo) {
   const Settings settings{.spares = 1};
   SimScheduler scheduler(1);
