@@ -155,10 +155,10 @@ TEST(Simulation, FailsIfAJoinerWaitsForever) {
   const Settings settings{.spares = 2, .join_contacts = 1, .chaos_duration = std::chrono::seconds(4)};
   bool found = false;
   for (uint64_t seed = 1; seed <= 50 && !found; ++seed) {
-    ASSERT_EQ(RunSimulation({.seed = seed}, settings).violation, "");
+    ASSERT_EQ(RunSimulation(SimulationOptions{.seed = seed}, settings).violation, "");
     FollowersIgnoreJoiners fault;
     const std::optional<Violation> violation =
-        RunSimulation({.seed = seed, .observer = &fault}, settings).first_violation;
+        RunSimulation(SimulationOptions{.seed = seed, .observer = &fault}, settings).first_violation;
     found = violation && violation->kind == Violation::kNodeNeverJoins;
   }
   EXPECT_TRUE(found);
