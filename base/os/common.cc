@@ -12,10 +12,12 @@
 #include <cerrno>
 #include <climits>
 #include <csignal>
+#include <cstdio>
 #include <filesystem>
 #include <fstream>
 #include <sstream>
 #include <string_view>
+#include <thread>
 
 #include "base/os/os.h"
 
@@ -73,6 +75,8 @@ std::istringstream OpenEnvironment(pid_t pid) {
   return std::istringstream(bytes);
 }
 
+bool ExecHidEnvironment(pid_t /*pid*/) { return false; }
+
 #else
 
 int OpenProcess(pid_t pid) { return static_cast<int>(syscall(SYS_pidfd_open, pid, 0)); }
@@ -89,6 +93,24 @@ bool IsZombie(pid_t pid) {
 }
 
 std::ifstream OpenEnvironment(pid_t pid) { return std::ifstream("/proc/" + std::to_string(pid) + "/environ"); }
+
+// Returns the fields of /proc/PID/stat from the third on. The second is a name in parentheses, with any characters.
+std::istringstream OpenStat(pid_t pid) {
+  std::string stat;
+  std::getline(std::ifstream("/proc/" + std::to_string(pid) + "/stat"), stat, '\0');
+  return std::istringstream(stat.substr(stat.rfind(')') + 1));
+}
+
+// Whether an environment that has just seemed empty may have variables after all: either exec has not yet set the
+// address of the new program's code, which it does last, or it has finished meanwhile.
+bool ExecHidEnvironment(pid_t pid) {
+  constexpr size_t kMemorySize = 23, kCodeStart = 26, kEnvironmentStart = 50, kEnvironmentEnd = 51;  // see proc(5)
+  std::vector<std::string> fields(3);
+  std::istringstream stat = OpenStat(pid);
+  for (std::string field; stat >> field;) fields.push_back(field);
+  if (fields.size() <= kEnvironmentEnd || fields[kMemorySize] == "0") return false;  // the process has ended
+  return fields[kCodeStart] == "0" || fields[kEnvironmentStart] != fields[kEnvironmentEnd];
+}
 
 #endif
 
@@ -107,8 +129,12 @@ bool ProcessWatch::Ended() {
   return ended_;
 }
 
-bool HasInEnvironment(pid_t pid, std::string_view variable) {
+bool HasInEnvironment(pid_t pid, std::string_view variable, std::chrono::steady_clock::time_point deadline) {
   auto environment = OpenEnvironment(pid);
+  while (environment.peek() == EOF && std::chrono::steady_clock::now() < deadline && ExecHidEnvironment(pid)) {
+    std::this_thread::sleep_for(std::chrono::milliseconds(1));
+    environment = OpenEnvironment(pid);
+  }
   for (std::string found; std::getline(environment, found, '\0');) {
     if (found == variable) return true;
   }
@@ -218,10 +244,8 @@ std::vector<Process> ListProcesses() {
   for (std::filesystem::directory_iterator entry("/proc", error), end; entry != end; entry.increment(error)) {
     Process process;
     if (!(std::istringstream(entry->path().filename().string()) >> process.pid)) continue;
-    std::string stat;  // PID (NAME) STATE PARENT ..., where NAME may contain any character
-    std::getline(std::ifstream(entry->path() / "stat"), stat, '\0');
     char state = 0;
-    if (std::istringstream(stat.substr(stat.rfind(')') + 1)) >> state >> process.parent) processes.push_back(process);
+    if (OpenStat(process.pid) >> state >> process.parent) processes.push_back(process);
   }
   return processes;
 }

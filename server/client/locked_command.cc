@@ -16,6 +16,12 @@
 #include "absl/strings/str_cat.h"
 
 namespace raftly {
+namespace {
+
+// The keeper sends no signal during this wait.
+constexpr std::chrono::milliseconds kMaxExecWait{250};
+
+}  // namespace
 
 LockedCommand::LockedCommand(pid_t pid, int command_end, int keeper_end)
     : pid_(pid), session_(getsid(pid)), command_end_(command_end), keeper_end_(keeper_end), process_(pid) {
@@ -68,15 +74,19 @@ bool LockedCommand::IsInSession(pid_t pid) const {
   return session == session_ || session == pid_;
 }
 
-bool LockedCommand::HasVariable(pid_t pid) const { return IsInSession(pid) && os::HasInEnvironment(pid, variable_); }
+bool LockedCommand::HasVariable(pid_t pid, std::chrono::steady_clock::time_point deadline) const {
+  return IsInSession(pid) && os::HasInEnvironment(pid, variable_, deadline);
+}
 
 bool LockedCommand::AnyProcessHasVariable() {
   if (variable_.empty()) return false;
   if (last_with_variable_ != 0 && HasVariable(last_with_variable_)) return true;
+  // A script may end as soon as it has started a program, which is then still in exec.
+  const auto deadline = std::chrono::steady_clock::now() + kMaxExecWait;
   // One search can miss a process that is just being started.
   for (int search = 0; search < 2; ++search) {
     for (const os::Process& process : os::ListProcesses()) {
-      if (!HasVariable(process.pid)) continue;
+      if (!HasVariable(process.pid, deadline)) continue;
       last_with_variable_ = process.pid;
       return true;
     }

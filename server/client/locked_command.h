@@ -7,6 +7,7 @@
 
 #include <sys/types.h>
 
+#include <chrono>
 #include <cstdint>
 #include <map>
 #include <string>
@@ -26,7 +27,7 @@ class LockedCommand {
   // Call this before the command starts.
   void SetLease(uint64_t lease) { variable_ = VariableOf(pid_, lease) + "=1"; }
 
-  // Whether the command or one of its programs runs. Does not wait.
+  // Whether the command or one of its programs runs. Waits only briefly, for processes that are in exec.
   bool Runs();
   bool OwnProcessEnded() { return process_.Ended(); }
   // These send TERM and KILL to the command, to its programs, and to all their descendants. They spare daemons,
@@ -40,7 +41,8 @@ class LockedCommand {
  private:
   bool LinkIsOpen() const;
   bool IsInSession(pid_t pid) const;
-  bool HasVariable(pid_t pid) const;
+  // Waits until `deadline` at most for a process that is in exec.
+  bool HasVariable(pid_t pid, std::chrono::steady_clock::time_point deadline = {}) const;
   bool AnyProcessHasVariable();
   // Adds to `targets_`, and returns whether it has found a new process.
   bool FindTargets();
