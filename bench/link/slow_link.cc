@@ -27,8 +27,11 @@ constexpr Duration kMaxQueueTime = 10ms;
 // limits.
 constexpr size_t kMinPacketBytes = 1500;
 constexpr size_t kMaxPacketBytes = 64 << 10;
-// Keep the receive buffer small, so that a backlog builds up at the sender instead of in the proxy.
-constexpr int kReceiveBufferBytes = 128 << 10;
+// Keep the receive buffer small, so that a backlog builds up at the sender instead of in the proxy. The kernel lets
+// the sender continue only when a full buffer is nearly empty again. A real link has no such pauses, so the buffer
+// holds a tenth of a second's worth of bandwidth, clamped to these limits.
+constexpr double kMinReceiveBufferBytes = 16 << 10;
+constexpr double kMaxReceiveBufferBytes = 128 << 10;
 
 sockaddr_in Loopback(int port) {
   return {.sin_family = AF_INET, .sin_port = htons(static_cast<uint16_t>(port)), .sin_addr = {htonl(INADDR_LOOPBACK)}};
@@ -36,11 +39,14 @@ sockaddr_in Loopback(int port) {
 
 // Creates a TCP socket with TCP_NODELAY and a small receive buffer. If it is used for listening, the accepted sockets
 // inherit both options.
-int NewSocket() {
+int NewSocket(double bytes_per_second) {
   const int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
   const int on = 1;
   setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
-  setsockopt(fd, SOL_SOCKET, SO_RCVBUF, &kReceiveBufferBytes, sizeof kReceiveBufferBytes);
+  const auto buffer_bytes = static_cast<int>(
+      bytes_per_second > 0 ? std::clamp(bytes_per_second / 10, kMinReceiveBufferBytes, kMaxReceiveBufferBytes)
+                           : kMaxReceiveBufferBytes);
+  setsockopt(fd, SOL_SOCKET, SO_RCVBUF, &buffer_bytes, sizeof buffer_bytes);
   return fd;
 }
 
@@ -93,7 +99,7 @@ struct SlowLink::Connection {
   std::array<Pipe, 2> pipes;
 };
 
-SlowLink::SlowLink(Options options) : options_(options), listener_(NewSocket()) {}
+SlowLink::SlowLink(Options options) : options_(options), listener_(NewSocket(options.bytes_per_second)) {}
 
 SlowLink::~SlowLink() {
   shutdown(listener_, SHUT_RDWR);  // wakes the proxy's thread and makes it exit
@@ -158,7 +164,7 @@ bool SlowLink::Wait() {
 void SlowLink::Accept() {
   const int client = accept4(listener_, nullptr, nullptr, SOCK_CLOEXEC);
   if (client < 0) return;
-  const int target = NewSocket();
+  const int target = NewSocket(options_.bytes_per_second);
   const sockaddr_in address = Loopback(options_.target_port);
   if (connect(target, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0) {
     connections_.emplace_back(++accepted_, client, target);
