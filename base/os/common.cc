@@ -130,15 +130,17 @@ bool ProcessWatch::Ended() {
 }
 
 bool HasInEnvironment(pid_t pid, std::string_view variable, std::chrono::steady_clock::time_point deadline) {
-  auto environment = OpenEnvironment(pid);
-  while (environment.peek() == EOF && std::chrono::steady_clock::now() < deadline && ExecHidEnvironment(pid)) {
-    std::this_thread::sleep_for(std::chrono::milliseconds(1));
-    environment = OpenEnvironment(pid);
+  for (;; std::this_thread::sleep_for(std::chrono::milliseconds(1))) {
+    auto environment = OpenEnvironment(pid);
+    const bool is_empty = environment.peek() == EOF;
+    for (std::string found; std::getline(environment, found, '\0');) {
+      if (found == variable) return true;
+    }
+    // An exec empties the open file. If it can still be read, we have seen all of it.
+    environment.clear();
+    if (!is_empty && environment.seekg(0).peek() != EOF) return false;
+    if (std::chrono::steady_clock::now() >= deadline || !ExecHidEnvironment(pid)) return false;
   }
-  for (std::string found; std::getline(environment, found, '\0');) {
-    if (found == variable) return true;
-  }
-  return false;
 }
 
 #ifdef __APPLE__

@@ -41,6 +41,7 @@ constexpr std::chrono::milliseconds kMinLockWait{500};
 constexpr std::chrono::seconds kGraceWithoutKey{1};
 // If the cluster takes longer to release the lock, the keeper continues without making the caller wait.
 constexpr std::chrono::seconds kMaxReleaseWait{3};
+constexpr std::chrono::milliseconds kMaxExecWait{500};
 constexpr int kFirstLinkDescriptor = 10;  // shell scripts use the lower numbers without asking
 // The exit statuses that shells use.
 constexpr int kCannotExecute = 126, kNoSuchProgram = 127;
@@ -326,7 +327,8 @@ absl::StatusOr<int> StartKeeper(client::Client& client, const ClientCommand& com
   if (child == 0) {
     Detach();
     DiscardInheritedDescriptors();
-    LockedCommand locked(pid, link[0], link[1]);
+    // The wait for an exec can delay KILL, so it gets at most half of the time that is then left of the lease.
+    LockedCommand locked(pid, link[0], link[1], std::min(kMaxExecWait, command.ttl / 20));
     Keeper(client, command, locked, link[1], report).Run();
   }
   close(link[1]);

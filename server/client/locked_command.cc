@@ -16,15 +16,14 @@
 #include "absl/strings/str_cat.h"
 
 namespace raftly {
-namespace {
 
-// The keeper sends no signal during this wait.
-constexpr std::chrono::milliseconds kMaxExecWait{250};
-
-}  // namespace
-
-LockedCommand::LockedCommand(pid_t pid, int command_end, int keeper_end)
-    : pid_(pid), session_(getsid(pid)), command_end_(command_end), keeper_end_(keeper_end), process_(pid) {
+LockedCommand::LockedCommand(pid_t pid, int command_end, int keeper_end, Clock::duration max_exec_wait)
+    : pid_(pid),
+      session_(getsid(pid)),
+      command_end_(command_end),
+      keeper_end_(keeper_end),
+      max_exec_wait_(max_exec_wait),
+      process_(pid) {
   struct stat info {};
   if (fstat(command_end, &info) == 0) command_end_inode_ = info.st_ino;
   close(command_end);
@@ -50,10 +49,10 @@ void LockedCommand::Terminate() {
 
 void LockedCommand::Kill() {
   FindTargets();
-  // A process can fork between the search and the signal.
+  // A process can fork between the search and the signal. Only the later searches wait for processes in exec.
   do {
     Signal(SIGKILL);
-  } while (FindTargets());
+  } while (FindTargets(Clock::now() + max_exec_wait_));
 }
 
 std::string LockedCommand::Describe() const {
@@ -74,7 +73,7 @@ bool LockedCommand::IsInSession(pid_t pid) const {
   return session == session_ || session == pid_;
 }
 
-bool LockedCommand::HasVariable(pid_t pid, std::chrono::steady_clock::time_point deadline) const {
+bool LockedCommand::HasVariable(pid_t pid, Clock::time_point deadline) const {
   return IsInSession(pid) && os::HasInEnvironment(pid, variable_, deadline);
 }
 
@@ -82,7 +81,7 @@ bool LockedCommand::AnyProcessHasVariable() {
   if (variable_.empty()) return false;
   if (last_with_variable_ != 0 && HasVariable(last_with_variable_)) return true;
   // A script may end as soon as it has started a program, which is then still in exec.
-  const auto deadline = std::chrono::steady_clock::now() + kMaxExecWait;
+  const Clock::time_point deadline = Clock::now() + max_exec_wait_;
   // One search can miss a process that is just being started.
   for (int search = 0; search < 2; ++search) {
     for (const os::Process& process : os::ListProcesses()) {
@@ -94,13 +93,14 @@ bool LockedCommand::AnyProcessHasVariable() {
   return false;
 }
 
-bool LockedCommand::FindTargets() {
+bool LockedCommand::FindTargets(Clock::time_point deadline) {
   // The id of a process that has ended may already belong to another one.
   for (auto target = targets_.begin(); target != targets_.end();)
     target = target->second.Ended() ? targets_.erase(target) : std::next(target);
   const size_t known = targets_.size();
   for (const auto& [pid, parent] : os::ListProcesses()) {
-    if (HasVariable(pid) || (IsInSession(pid) && os::HasSocket(pid, command_end_, command_end_inode_))) AddTarget(pid);
+    if (HasVariable(pid, deadline) || (IsInSession(pid) && os::HasSocket(pid, command_end_, command_end_inode_)))
+      AddTarget(pid);
   }
   // Take a new list, because a child that it lacks can escape when our signal ends its parent.
   const std::vector<os::Process> processes = os::ListProcesses();

@@ -19,15 +19,18 @@ namespace raftly {
 // Not thread-safe.
 class LockedCommand {
  public:
+  using Clock = std::chrono::steady_clock;
+
   // Takes the two ends of the socket pair, and closes `command_end`, which the process `pid` has under the same number.
-  LockedCommand(pid_t pid, int command_end, int keeper_end);
+  // A process in exec shows no variables, so Runs and Kill wait for such processes, for at most `max_exec_wait`.
+  LockedCommand(pid_t pid, int command_end, int keeper_end, Clock::duration max_exec_wait);
 
   // The command must get this variable, with the value 1. A nested lock, or one of another cluster, has another name.
   static std::string VariableOf(pid_t pid, uint64_t lease);
   // Call this before the command starts.
   void SetLease(uint64_t lease) { variable_ = VariableOf(pid_, lease) + "=1"; }
 
-  // Whether the command or one of its programs runs. Waits only briefly, for processes that are in exec.
+  // Whether the command or one of its programs runs.
   bool Runs();
   bool OwnProcessEnded() { return process_.Ended(); }
   // These send TERM and KILL to the command, to its programs, and to all their descendants. They spare daemons,
@@ -42,10 +45,10 @@ class LockedCommand {
   bool LinkIsOpen() const;
   bool IsInSession(pid_t pid) const;
   // Waits until `deadline` at most for a process that is in exec.
-  bool HasVariable(pid_t pid, std::chrono::steady_clock::time_point deadline = {}) const;
+  bool HasVariable(pid_t pid, Clock::time_point deadline = {}) const;
   bool AnyProcessHasVariable();
   // Adds to `targets_`, and returns whether it has found a new process.
-  bool FindTargets();
+  bool FindTargets(Clock::time_point deadline = {});
   void AddTarget(pid_t pid);
   void Signal(int number);
 
@@ -53,6 +56,7 @@ class LockedCommand {
   const pid_t session_;
   const int command_end_;
   const int keeper_end_;
+  const Clock::duration max_exec_wait_;
   ino_t command_end_inode_ = 0;
   std::string variable_;
   os::ProcessWatch process_;
