@@ -17,7 +17,6 @@
 #include <fstream>
 #include <sstream>
 #include <string_view>
-#include <thread>
 
 #include "base/os/os.h"
 
@@ -129,18 +128,17 @@ bool ProcessWatch::Ended() {
   return ended_;
 }
 
-bool HasInEnvironment(pid_t pid, std::string_view variable, std::chrono::steady_clock::time_point deadline) {
-  for (;; std::this_thread::sleep_for(std::chrono::milliseconds(1))) {
-    auto environment = OpenEnvironment(pid);
-    const bool is_empty = environment.peek() == EOF;
-    for (std::string found; std::getline(environment, found, '\0');) {
-      if (found == variable) return true;
-    }
-    // An exec empties the open file. If it can still be read, we have seen all of it.
-    environment.clear();
-    if (!is_empty && environment.seekg(0).peek() != EOF) return false;
-    if (std::chrono::steady_clock::now() >= deadline || !ExecHidEnvironment(pid)) return false;
+std::optional<bool> HasInEnvironment(pid_t pid, std::string_view variable) {
+  auto environment = OpenEnvironment(pid);
+  const bool is_empty = environment.peek() == EOF;
+  for (std::string found; std::getline(environment, found, '\0');) {
+    if (found == variable) return true;
   }
+  // An exec empties the open file. If it can still be read, we have seen all of it.
+  environment.clear();
+  const bool is_complete = !is_empty && environment.seekg(0).peek() != EOF;
+  if (!is_complete && ExecHidEnvironment(pid)) return std::nullopt;
+  return false;
 }
 
 #ifdef __APPLE__

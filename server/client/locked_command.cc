@@ -10,12 +10,19 @@
 #include <csignal>
 #include <cstdint>
 #include <iterator>
+#include <optional>
 #include <utility>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "server/client/endpoints.h"
 
 namespace raftly {
+namespace {
+
+constexpr std::chrono::milliseconds kExecPollInterval{1};
+
+}  // namespace
 
 LockedCommand::LockedCommand(pid_t pid, int command_end, int keeper_end, Clock::duration max_exec_wait)
     : pid_(pid),
@@ -74,7 +81,12 @@ bool LockedCommand::IsInSession(pid_t pid) const {
 }
 
 bool LockedCommand::HasVariable(pid_t pid, Clock::time_point deadline) const {
-  return IsInSession(pid) && os::HasInEnvironment(pid, variable_, deadline);
+  while (IsInSession(pid)) {
+    if (const std::optional<bool> has = os::HasInEnvironment(pid, variable_)) return *has;
+    if (Clock::now() >= deadline) break;
+    client::SleepUntil(Clock::now() + kExecPollInterval, {});
+  }
+  return false;
 }
 
 bool LockedCommand::AnyProcessHasVariable() {
