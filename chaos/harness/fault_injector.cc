@@ -153,7 +153,7 @@ FaultInjector::Fault FaultInjector::TearTail(int node, const Entry& entry, size_
   wal::AppendMarker(written, {.offset = end, .synced_to = end});  // as in every batch
   written.append(record, 0, kept);
   std::string after = before;
-  after.resize(std::max(before.size(), end + wal::kMarkerRecordBytes + record.size()));
+  after.resize(std::max<size_t>(before.size(), end + wal::kMarkerRecordBytes + record.size()));
   after.replace(end, written.size(), written);
   return Overwrite(
       absl::StrCat("torn write of ", kept, " bytes at offset ", end, " on the disk of ", harness_.id(node)), node,
