@@ -200,10 +200,11 @@ TEST_F(MembershipTest, ARestartFindsTheMembersInTheLogAndInASnapshot) {
   for (const NodeId& node : all) ASSERT_TRUE(cluster_.Start(node).ok());
   cluster_.WaitForMembers(all);
   Write(5, 10);
+  cluster_.WaitForAgreement(written_.size());  // a snapshot contains only what its node has applied
   for (const NodeId& node : all) {
-    std::promise<bool> taken;
-    cluster_.at(node).node.TakeSnapshot([&](const auto& info) { taken.set_value(info.ok()); });
-    ASSERT_TRUE(taken.get_future().get());
+    std::promise<absl::Status> taken;
+    cluster_.at(node).node.TakeSnapshot([&](const auto& info) { taken.set_value(info.status()); });
+    ASSERT_EQ(taken.get_future().get(), absl::OkStatus()) << node;
   }
   for (const NodeId& node : all) cluster_.Stop(node);
   for (const NodeId& node : all) ASSERT_TRUE(cluster_.Start(node).ok());
