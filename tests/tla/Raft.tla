@@ -28,6 +28,7 @@ Blank(disk, initial) ==
   [term |-> disk.term, vote |-> disk.vote, mayVote |-> disk.mayVote, incarnation |-> disk.incarnation, log |-> disk.log,
    disk      |-> disk,       \* the image that survives a crash
    writes    |-> <<>>,       \* newer images that are on their way to the disk, oldest first
+   snapshot  |-> 0,          \* the end of the snapshot that it has installed since its start; see DurableLog
    initial   |-> initial,    \* the configuration that applies while the log contains none
    commit    |-> 0,
    role      |-> "follower",
@@ -46,6 +47,12 @@ NoHistory ==
    staleRead |-> FALSE]
 
 Images(s) == {s.disk} \cup {s.writes[n] : n \in DOMAIN s.writes}
+
+\* An installed snapshot is durable before the write that adjusts the log. After a crash, it replaces a log that lacks
+\* its last entry.
+HoldsSnapshot(log, s) == Holds(log, At(history.committed, s.snapshot))
+DurableLog(s) == IF HoldsSnapshot(s.disk.log, s) THEN s.disk.log ELSE Prefix(history.committed, s.snapshot)
+
 Summary(s) == <<s.term, s.vote, s.mayVote, s.incarnation, End(s.log)>>
 
 \* Server i changes its state to `new`. A change of the persistent state starts a write, and does not wait for it.
@@ -274,20 +281,21 @@ Commit(i, index) ==
 
 \* ---- Snapshots (section 7 and Figure 13) ----
 
-\* InstallSnapshot. A snapshot stands for the committed log up to `last`. The snapshot is durable before this step, and
-\* after a crash it would replace a log on disk that lacks `last`. So the step also changes the images on disk.
+\* InstallSnapshot. A snapshot stands for the committed log up to `last`, and is durable before this step.
 \* `requested` says that the server has asked for a snapshot to replace corrupt data.
 InstallSnapshot(i, last, requested) ==
   LET s == server[i]
-      Installed(image) ==
-        IF Holds(image.log, last) THEN image ELSE [image EXCEPT !.log = Prefix(history.committed, last.index)]
+      log == IF Holds(s.log, last) THEN s.log ELSE Prefix(history.committed, last.index)
   IN
   /\ Rule("snapshot_is_committed", "A snapshot contains only committed entries.", Holds(history.committed, last))
   /\ Rule("reject_stale_snapshot", "A server installs only a snapshot that ends after its commit index.",
           last.index > s.commit \/ requested)
   /\ Rule("leader_keeps_log", "A snapshot never replaces the log of a leader.", s.role = "leader" => Holds(s.log, last))
-  /\ Step(i, [Installed(s) EXCEPT !.commit = Max(@, last.index), !.disk = Installed(@),
-                                  !.writes = [n \in DOMAIN @ |-> Installed(@[n])]])
+  /\ Step(i, [s EXCEPT !.log = log, !.commit = Max(@, last.index), !.snapshot = Max(@, last.index)])
+
+\* The file of the installed snapshot is damaged. If the server crashes before it has adjusted the log on its disk, it
+\* starts from that log. It then forgets only entries that were committed without it.
+LoseSnapshot(i) == Step(i, [server[i] EXCEPT !.snapshot = 0])
 
 \* ---- Reads (thesis 6.4) ----
 \* The reads of a server are numbered in the order of their arrival. Each request that the server sends carries the
@@ -347,7 +355,7 @@ MaySendAck(s, m) ==
   /\ Rule("log_matching", "A follower acknowledges only entries that are in its log.",
           \E image \in Images(s) : image.term = m.term /\ Holds(image.log, m.last))
   /\ Rule("sync_before_send", "A follower acknowledges entries only after they and its term are durable.",
-          s.disk.term = m.term /\ Holds(s.disk.log, m.last))
+          s.disk.term = m.term /\ Holds(DurableLog(s), m.last))
   /\ Rule("only_voters_confirm", "A follower without the right to vote says so in its acknowledgements.",
           m.mayVote => \E image \in Images(s) : image.mayVote)
 
@@ -408,6 +416,8 @@ Restart(i, found, commit, initial) ==
           IsPrefix(found.log, history.committed) \/ \E image \in Images(s) : IsPrefix(found.log, image.log))
   /\ Rule("log_survives", "A server restarts with all its durable entries, unless it was replacing them.",
           ~(Len(found.log) < Len(s.disk.log) /\ IsPrefix(found.log, s.disk.log)))
+  /\ Rule("snapshot_survives", "A server restarts with the snapshot that it has installed, unless that is damaged.",
+          HoldsSnapshot(found.log, s))
   /\ StartFrom(i, found, commit, initial)
 
 \* The server has lost all or some of its data, and knows it. So it starts as a new incarnation (docs/identity.md).

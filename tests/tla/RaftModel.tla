@@ -104,6 +104,7 @@ NextConfigurations(old) ==
 Work(i) ==
   LET s == server[i] IN
   \/ s.writes # <<>> /\ Sync(i, 1)
+  \/ restarts < MaxRestarts /\ ~HoldsSnapshot(s.disk.log, s) /\ LoseSnapshot(i)
   \/ "pre_vote" \in Features /\ s.term < MaxTerm /\ Rarely(StartPreVote(i))
   \/ s.term < MaxTerm /\ Campaign(i)
   \/ s.votes # {} /\ BecomeLeader(i)

@@ -48,7 +48,7 @@ HasWritten(s, term, vote) ==
 
 CountsAsDurable(s, index) ==
   Rule("lower_in_flight_writes", "A server counts an entry as durable only if its disk holds that very entry.",
-       index <= Len(s.log) /\ Holds(s.disk.log, At(s.log, index)))
+       index <= Len(s.log) /\ Holds(DurableLog(s), At(s.log, index)))
 
 Addresses(s, j, incarnation) ==
   Rule("addressed_incarnation", "A leader addresses the incarnation that its configuration names.",
@@ -111,6 +111,7 @@ Take(l) ==
     [] l[1] = "GainVotingRight"     -> GainVotingRight(i)
     [] l[1] = "LoseVotingRight"     -> LoseVotingRight(i, l[3])
     [] l[1] = "InstallSnapshot"     -> InstallSnapshot(i, l[3], l[4])
+    [] l[1] = "LoseSnapshot"        -> LoseSnapshot(i)
     [] l[1] = "HasInstalled"        -> Check(HasInstalled(s, l[3]))
     [] l[1] = "TakesSnapshot"       -> Check(TakesSnapshot(s, l[3]))
     [] l[1] = "UsesConfiguration"   -> Check(UsesConfiguration(s, l[3], l[4], l[5], l[6]))

@@ -29,8 +29,10 @@ MAX_LINES = 100_000
 
 # A run of the simulator. `source` names an incident or an experiment, or is "seed N". The protections in `waived` are
 # off in both the code and the specification; those in `off` are off only in the code. Steps before `from_ms` are
-# not judged.
-Run = collections.namedtuple("Run", "source off waived until_ms from_ms", defaults=[(), (), None, 0])
+# not judged. The action `hidden` is left out of the trace.
+Run = collections.namedtuple("Run", "source off waived until_ms from_ms hidden", defaults=[(), (), None, 0, None])
+LOST_SNAPSHOT = Run("installed-snapshot-is-damaged")
+UNEXPLAINED_LOSS = LOST_SNAPSHOT._replace(hidden="LoseSnapshot")
 
 
 def output_of(program, *arguments, text=None):
@@ -61,7 +63,7 @@ def trace_of(run):
     records = map(json.loads, output_of("record_steps", text=json.dumps(experiment)).splitlines())
     if run.until_ms:
         records = itertools.takewhile(lambda record: record["t"] <= run.until_ms, records)
-    lines = translate.Translation(records).lines[:MAX_LINES]
+    lines = [line for line in translate.Translation(records).lines if line.action != run.hidden][:MAX_LINES]
     if not lines:
         raise tlc.Error(f"the run of {run.source} has no steps")
     return translate.Trace(waived, sum(line.t < run.from_ms for line in lines), lines)
@@ -173,12 +175,19 @@ def expect_rejected(run, action, rule, results):
                    + ("\n" + explain.rejection(found) if found else ""))
 
 
+def expect_missed_snapshot(result):
+    """Shows that the experiment really loses its snapshot, and that only damage excuses such a loss."""
+    found = result[1]
+    return bool(found) and found.rule == "snapshot_survives", f"an intact snapshot is lost: {outcome(result)}"
+
+
 # ---- Commands ----
 
 def quick(options, pool, report):
     rejected, excused = mutations()
-    others = [*map(Run, CLOSED_HOLES), *(Run(f"seed {seed}", until_ms=SHORT_SEED_MS) for seed in SHORT_SEEDS)]
-    runs = [run for _, *both in incidents() for run in both] + others
+    seeds = [Run(f"seed {seed}", until_ms=SHORT_SEED_MS) for seed in SHORT_SEEDS]
+    others = [*map(Run, CLOSED_HOLES), LOST_SNAPSHOT, *seeds]
+    runs = [run for _, *both in incidents() for run in both] + others + [UNEXPLAINED_LOSS]
     runs = list(dict.fromkeys(runs + [run._replace(off=off) for run, _, _ in rejected for off in (run.off, ())]))
     results = {}
     for part in pool.map(check, [runs[job::options.jobs] for job in range(options.jobs)]):
@@ -189,6 +198,7 @@ def quick(options, pool, report):
     for mutation in rejected:
         report.add(*expect_rejected(*mutation, results))
     report.add(*expect_complete_tables([run.off[0] for run, _, _ in rejected] + excused))
+    report.add(*expect_missed_snapshot(results[UNEXPLAINED_LOSS]))
     for run in others:
         report.add(*expect_accepted(run.source, results[run]))
 

@@ -14,7 +14,8 @@ UNNAMED = {"NamedFromTheStart": "FALSE", "MaxWipes": 1, "WipeAfter": 2}
 EXHAUSTIVE = [
     Model("3 servers, 2 terms, 1 entry", {}),
     Model("3 servers, 2 terms, 1 entry, 1 lost directory", UNNAMED),
-    Model("3 servers, 1 term, 1 entry, 1 restart", {"MaxTerm": 1, "MaxWrites": 2, "MaxRestarts": 1}),
+    Model("3 servers, 1 term, 1 entry, 1 restart, snapshots",
+          {"Features": '{"snapshots"}', "MaxTerm": 1, "MaxWrites": 2, "MaxRestarts": 1}),
     Model("2 servers, 2 terms, 1 entry, 1 restart, snapshots",
           {**TWO_SERVERS, "Features": '{"snapshots"}', "MaxWrites": 2, "MaxRestarts": 1}),
 ]

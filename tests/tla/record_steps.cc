@@ -139,6 +139,13 @@ Line StateOf(const RaftCore& core) {
           {"corrupt", core.needs_snapshot()}, {"timeout", core.timings().election_timeout.count()}};
 }
 
+// Asks the simulated disk, and not the node. Includes the snapshots that the node has renamed because of their damage.
+bool HasDamagedSnapshot(const SimDisk& disk) {
+  return std::ranges::any_of(disk.UndamagedContents(), [&](const auto& file) {
+    return file.first.find(".snap") != std::string::npos && !disk.IsIntact(file.first);
+  });
+}
+
 class StepRecorder : public ExperimentRunner {
  public:
   StepRecorder(const Experiment& experiment, SimScheduler& scheduler)
@@ -146,9 +153,11 @@ class StepRecorder : public ExperimentRunner {
 
   void OnRecovered(int node, const Wal::OpenResult& opened) override {
     ExperimentRunner::OnRecovered(node, opened);
+    const SimDisk& disk = const_cast<SimCluster&>(cluster()).disk(node);
     processes_[node] = {.open = {{"e", "start"},
                                  {"incarnation", opened.hard_state.owner.incarnation},
                                  {"old_copy", cluster().has_old_copy(node)},
+                                 {"damaged_snapshot", HasDamagedSnapshot(disk)},
                                  {"initial_members", cluster().InitialConfiguration(node).voters},
                                  {"base", Of(opened.base)},
                                  {"entries", Of(opened.entries)}}};

@@ -111,6 +111,8 @@ class Node:
         self.campaigns = {}  # by term: how many of `images` must be durable before the node requests votes
         self.answered_after = {}  # by call id of an append: how many of `images` must be durable before the reply
         self.writes = collections.deque()
+        if record["damaged_snapshot"]:
+            self.emit("LoseSnapshot")
         action = "RestoreOldCopy" if record["old_copy"] else "Reincarnate" if is_new else "Restart"
         self.emit(action, state["term"], state["vote"], state["may_vote"], self.incarnation, Position(*record["base"]),
                   self.run.entries(record["entries"]), state["commit"], frozenset(record["initial_members"]))
