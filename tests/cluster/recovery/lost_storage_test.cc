@@ -118,15 +118,20 @@ TEST_P(LostFile, IsReportedAndReplacedSoThatARestartLosesNothing) {
     return !error;
   }));
   ASSERT_EQ(cluster.Put(1, "second", "value").status, 200);
-  // The node is suspended, so that it finds all damage in one check.
+  // The node is suspended, so that it replaces no file while the damage is being done.
   cluster.Signal(1, SIGSTOP);
   GetParam().cause(directory);
   cluster.Signal(1, SIGCONT);
 
-  ASSERT_TRUE(Eventually([&] { return ProblemField(HealthOf(cluster, 1), "file_damaged", "severity") == "warning"; }))
-      << HealthOf(cluster, 1).dump(2);
+  // If it was suspended in the middle of a check, it finds the loss of its log only in the next one.
+  if (GetParam().name == "AllDeleted") {
+    ASSERT_TRUE(Eventually([&] { return cluster.ErrorOutput(1).find(".wal: ") != std::string::npos; }));
+  }
+  const auto is_repaired = [&] { return ProblemField(HealthOf(cluster, 1), "file_damaged", "severity") == "warning"; };
+  ASSERT_TRUE(Eventually(is_repaired)) << HealthOf(cluster, 1).dump(2);
   ASSERT_EQ(cluster.Put(1, "third", "value").status, 200);
-  EXPECT_TRUE(Eventually([&] { return fs::exists(directory + "/identity") && fs::exists(directory + "/raft.end"); }));
+  EXPECT_TRUE(Eventually(
+      [&] { return is_repaired() && fs::exists(directory + "/identity") && fs::exists(directory + "/raft.end"); }));
   cluster.Kill(1);
   cluster.Start(1);
   ASSERT_TRUE(cluster.WaitForLeader()) << cluster.ErrorOutput(1);
