@@ -7,7 +7,7 @@ raftly_test(transport_test
 raftly_test(grpc_test PORTABLE_TOO
   SOURCES grpc_acceptor_test.cc grpc_peer_stream_test.cc grpc_tls_test.cc grpc_transport_test.cc grpc_resolver_test.cc wire_fields_test.cc wire_test.cc
           ../support/certificates.cc
-  LIBS raftly_grpc raftly_listener raftly_proto_grpc OpenSSL::Crypto)
+  LIBS raftly_grpc raftly_listener raftly_proto_grpc test_cluster OpenSSL::Crypto)
 set_tests_properties(grpc_test PROPERTIES ENVIRONMENT TSAN_OPTIONS=ignore_noninstrumented_modules=1)
 
 raftly_test(grpc_link_test SLOW SOURCES grpc_link_test.cc LIBS raftly_grpc raftly_link)

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "tests/cluster/support/test_cluster.h"
 #include "tests/transport/inbox.h"
 #include "tests/transport/requests.h"
 #include "transport/grpc/append_encoder.h"
@@ -266,6 +267,9 @@ TEST_F(PeerStreamTest, DroppedRepliesDoNotBlockTheStream) {
 
 // ---- Evidence that a process is dead -------------------------------------------------------------------------------
 
+// These tests expect a closed port to stay closed. The kernel could give a port of its own choice to another test.
+std::string ReservedAddress() { return LocalAddress(test::FreePorts(1)[0]); }
+
 // A leader, and a follower that knows the leader's address.
 struct LeaderAndFollower {
   LeaderAndFollower() {
@@ -280,7 +284,7 @@ struct LeaderAndFollower {
   }
 
   BlockingQueue<NodeId> gone;
-  std::optional<GrpcTransport> leader{GrpcTransportConfig{.listen_address = "127.0.0.1:0", .peers = {}}};
+  std::optional<GrpcTransport> leader{GrpcTransportConfig{.listen_address = ReservedAddress(), .peers = {}}};
   std::optional<GrpcTransport> follower;
 };
 
@@ -329,7 +333,7 @@ TEST(PeerFailureSuspected, NotReportedWhileLeaderAcceptsConnections) {
 TEST(PeerProbe, DistinguishesListeningClosedAndInvalidAddresses) {
   std::string target;
   {
-    GrpcTransport listens({.listen_address = "127.0.0.1:0", .peers = {}});
+    GrpcTransport listens({.listen_address = ReservedAddress(), .peers = {}});
     ASSERT_TRUE(listens.Start([](const Request&, ReplyFn reply) { reply(absl::UnavailableError("")); }).ok());
     target = absl::StrCat("ipv4:", LocalAddress(listens.bound_port()));
     EXPECT_FALSE(RefusesConnections(target));
