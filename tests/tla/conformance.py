@@ -178,7 +178,8 @@ def expect_rejected(run, action, rule, results):
 def expect_missed_snapshot(result):
     """Shows that the experiment really loses its snapshot, and that only damage excuses such a loss."""
     found = result[1]
-    return bool(found) and found.rule == "snapshot_survives", f"an intact snapshot is lost: {outcome(result)}"
+    passed = bool(found) and found.rule == "snapshot_survives"
+    return passed, f"a lost snapshot, with its damage hidden: {outcome(result)}"
 
 
 # ---- Commands ----

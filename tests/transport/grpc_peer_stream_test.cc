@@ -267,7 +267,7 @@ TEST_F(PeerStreamTest, DroppedRepliesDoNotBlockTheStream) {
 
 // ---- Evidence that a process is dead -------------------------------------------------------------------------------
 
-// These tests expect a closed port to stay closed. The kernel could give a port of its own choice to another test.
+// These tests expect a closed port to stay closed. With port 0, the kernel could reuse it for another test.
 std::string ReservedAddress() { return LocalAddress(test::FreePorts(1)[0]); }
 
 // A leader, and a follower that knows the leader's address.
