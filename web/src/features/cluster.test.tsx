@@ -64,14 +64,15 @@ describe("HealthStrip", () => {
 });
 
 describe("NodeCards", () => {
-  it("shows the log and the snapshot of nodes that report them", () => {
+  it("shows the start of the log and the snapshot, but not the log's size", () => {
     const reported = { first_index: 2049, log_bytes: 12_582_912, snapshot_index: 2500 };
     const store = storeWith({
       cluster: cluster(3, { node1: reported, node2: { ...reported, snapshot_index: 0 }, node3: { first_index: 0 } }),
     });
     renderWith(<NodeCards />, store);
     const cards = screen.getAllByRole("listitem");
-    expect(cards[0]).toHaveTextContent("log 12 MiB from 2049snapshot 2500");
+    expect(cards[0]).toHaveTextContent("log from 2049snapshot 2500");
+    expect(cards[0]!.innerHTML).not.toContain("MiB");
     expect(cards[1]).toHaveTextContent("no snapshot");
     expect(cards[2]).not.toHaveTextContent("log");
   });

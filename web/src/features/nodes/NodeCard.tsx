@@ -1,4 +1,3 @@
-import { formatBytes } from "@/components/bytes";
 import { classNames } from "@/components/classNames";
 import { shortIndex } from "@/components/shortIndex";
 import { HighlightOnChange } from "@/components/HighlightOnChange";
@@ -57,9 +56,7 @@ export function NodeCard({ view: { node, status, label, problems }, name, serves
       </div>
       {node.reachable && !!node.first_index && (
         <div className="hidden flex-wrap justify-between gap-x-2 text-2xs whitespace-nowrap text-muted tall:flex">
-          <span title={`The log begins at index ${node.first_index}`}>
-            log {formatBytes(node.log_bytes ?? 0)} from {shortIndex(node.first_index)}
-          </span>
+          <span title={`The log begins at index ${node.first_index}`}>log from {shortIndex(node.first_index)}</span>
           <span title="Last index in the latest snapshot">
             {node.snapshot_index ? `snapshot ${shortIndex(node.snapshot_index)}` : "no snapshot"}
           </span>
@@ -76,8 +73,8 @@ export function NodeCard({ view: { node, status, label, problems }, name, serves
 }
 
 // Describes the node's log in a tooltip, because small cards do not show all details.
-function aboutLog({ first_index, log_bytes = 0, snapshot_index = 0 }: ClusterNode): string {
+function aboutLog({ first_index, snapshot_index = 0 }: ClusterNode): string {
   if (!first_index) return "Commit index";
   const snapshot = snapshot_index ? `snapshot up to index ${snapshot_index}` : "no snapshot";
-  return `Commit index; ${formatBytes(log_bytes)} of log from index ${first_index}, ${snapshot}`;
+  return `Commit index; log from index ${first_index}, ${snapshot}`;
 }
