@@ -1,6 +1,7 @@
 // Tests the column with the live cluster: health, topology, node cards and log.
 import { screen, within } from "@testing-library/react";
 import { describe, expect, it } from "vitest";
+import type { NodeLog } from "@/api/types";
 import { HealthStrip } from "@/features/health/HealthStrip";
 import { ReplicationLog } from "@/features/log/ReplicationLog";
 import { NodeCards } from "@/features/nodes/NodeCards";
@@ -230,6 +231,43 @@ describe("ReplicationLog", () => {
     ).toEqual(["node1: committed, term 3", "node2: committed, term 3"]);
     expect(screen.getByRole("progressbar")).toHaveAttribute("aria-valuenow", "1");
     expect(screen.getByText("1 of 2 committed")).toBeInTheDocument();
+  });
+
+  describe("with a deposed leader", () => {
+    const doomed = (index: number) => entry(index, { term: 2, committed: false, data: `put doomed=${index}` });
+    const noOp = entry(1, { kind: "noop", data: "" });
+    // Returns the lines in the last column, row by row. Those that are struck out begin with a minus sign.
+    function linesOf(...nodes: NodeLog[]) {
+      const { container } = renderWith(<ReplicationLog />, storeWith({ log: { nodes } }));
+      return [...container.querySelectorAll("[data-index] td:last-child")].map((cell) =>
+        [...cell.children].map((line) => (line.querySelector("s") ? "-" : "") + line.textContent),
+      );
+    }
+
+    it("names each side of a conflict, and strikes out the one that will be overwritten", () => {
+      expect(linesOf(nodeLog("node1", [doomed(1)], 0), nodeLog("node2", [noOp], 1))).toEqual([
+        ["t3 no-op of a new leader", "-t2 put doomed=1"],
+      ]);
+    });
+
+    it("strikes out nothing before one side is committed", () => {
+      const logs = [nodeLog("node1", [doomed(1)], 0), nodeLog("node2", [{ ...noOp, committed: false }], 0)];
+      expect(linesOf(...logs)).toEqual([["t3 no-op of a new leader", "t2 put doomed=1"]]);
+    });
+
+    it("does not fold writes into the new leader's internal entries", () => {
+      const log = { ...nodeLog("node2", [noOp], 2), last_index: 2 };
+      expect(linesOf(nodeLog("node1", [doomed(1), doomed(2)], 0), log)).toEqual([
+        ["t3 clock for leases", "-t2 put doomed=2"],
+        ["t3 no-op of a new leader", "-t2 put doomed=1"],
+      ]);
+    });
+
+    it("also strikes out the writes beyond the end of the new leader's log", () => {
+      expect(linesOf(nodeLog("node1", [doomed(1), doomed(2)], 0), nodeLog("node2", [noOp], 1))[0]).toEqual([
+        "-put doomed=2",
+      ]);
+    });
   });
 
   it("distinguishes an empty log from one that is not known yet", () => {

@@ -10,6 +10,7 @@ const STYLES: Record<Cell["status"], { className: string; glyph: string; text: s
 };
 
 export function LogRow({ row, nodes }: { row: Row; nodes: readonly string[] }) {
+  const conflict = row.sides.length > 1;
   return (
     <tr data-index={row.index}>
       <th
@@ -32,15 +33,20 @@ export function LogRow({ row, nodes }: { row: Row; nodes: readonly string[] }) {
             <span aria-hidden="true">
               {glyph}
               {term > 0 && (
-                <span className={classNames("pl-0.5 text-[10px]", row.conflict && "font-bold underline")}>t{term}</span>
+                <span className={classNames("pl-0.5 text-[10px]", conflict && "font-bold underline")}>t{term}</span>
               )}
             </span>
             <span className="sr-only">{text}</span>
           </td>
         );
       })}
-      <td className={classNames("truncate pl-1", row.internal ? "text-muted" : "font-mono")} title={row.details}>
-        {row.data}
+      <td className="pl-1">
+        {row.sides.map(({ term, internal, conflicting, data, details }) => (
+          <div key={term} className={classNames("truncate", internal ? "text-muted" : "font-mono")} title={details}>
+            {conflict && <span className="font-sans text-[10px] font-bold">t{term} </span>}
+            {conflicting ? <s className="decoration-down/70">{data}</s> : data}
+          </div>
+        ))}
       </td>
     </tr>
   );

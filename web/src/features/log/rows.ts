@@ -4,33 +4,39 @@ import type { ClusterLog, LogEntry, NodeLog } from "@/api/types";
 import { shortIndex } from "@/components/shortIndex";
 import { describeEntry, describeInternal, isInternal, withClockEntries } from "@/features/log/entries";
 
-// One cell of the log table: one node's entry at one index. "conflicting" means that a different entry was committed at
-// this index, so this one will be overwritten.
+// One cell of the log table: one node's entry at one index. "conflicting" means that the entry contradicts a committed
+// one, so it will be overwritten.
 export interface Cell {
   status: "committed" | "replicated" | "conflicting" | "absent" | "unknown";
   term: number;
+}
+
+// What the nodes with the same term in their cells hold.
+export interface Side {
+  term: number;
+  internal: boolean;
+  conflicting: boolean;
+  data: string;
+  // Like `data`, but lists the entries of a row that has several.
+  details: string;
 }
 
 export interface Row {
   index: number;
   // The lowest index of the row. It is less than `index` if the row stands for several internal entries.
   firstIndex: number;
-  internal: boolean;
-  // Describes the entry at this index. If nodes have different entries there, describes the one with the highest term.
-  data: string;
-  // Like `data`, but lists the entries of a row that has several.
-  details: string;
-  conflict: boolean;
+  // More than one if the logs conflict. The highest term comes first.
+  sides: Side[];
   cells: Cell[];
 }
 
 export const ROWS = 10;
 
-// The entries of all nodes at one index. `entry` is the one with the highest term.
+// The entries of all nodes at one index.
 interface Position {
-  entry: LogEntry;
-  text: string;
-  conflict: boolean;
+  index: number;
+  // One entry for each term, highest term first.
+  entries: { entry: LogEntry; text: string; conflicting: boolean }[];
   cells: Cell[];
 }
 
@@ -67,45 +73,63 @@ function shownIndexes(log: ClusterLog | null, logs: readonly Map<number, LogEntr
 
 function positionOf(index: number, nodes: readonly NodeLog[], logs: readonly Map<number, LogEntry>[]): Position {
   const entries = logs.map((byIndex) => byIndex.get(index));
-  const present = entries.filter((entry) => entry !== undefined);
-  const committed = present.find((entry) => entry.committed);
-  const newest = present.reduce((best, entry) => (entry.term >= best.term ? entry : best));
+  const cells = nodes.map((node, i): Cell => {
+    const entry = entries[i];
+    if (node.error) return { status: "unknown", term: 0 };
+    if (!entry) return { status: index <= node.commit_index ? "committed" : "absent", term: 0 };
+    if (entry.committed) return { status: "committed", term: entry.term };
+    return { status: willBeOverwritten(entry, nodes, logs) ? "conflicting" : "replicated", term: entry.term };
+  });
+  const terms = [...new Set(entries.flatMap((entry) => entry?.term ?? []))].sort((a, b) => b - a);
   return {
-    entry: newest,
-    text: describeEntry(newest, nodes[entries.indexOf(newest)]!.entries),
-    conflict: new Set(present.map(({ term }) => term)).size > 1,
-    cells: nodes.map((node, i) => {
-      const entry = entries[i];
-      if (node.error) return { status: "unknown", term: 0 };
-      if (!entry) return { status: index <= node.commit_index ? "committed" : "absent", term: 0 };
-      if (entry.committed) return { status: "committed", term: entry.term };
-      const conflicting = committed !== undefined && committed.term !== entry.term;
-      return { status: conflicting ? "conflicting" : "replicated", term: entry.term };
+    index,
+    entries: terms.map((term) => {
+      const i = entries.findLastIndex((entry) => entry?.term === term);
+      const entry = entries[i]!;
+      return { entry, text: describeEntry(entry, nodes[i]!.entries), conflicting: cells[i]!.status === "conflicting" };
     }),
+    cells,
   };
+}
+
+// An entry is lost once a different one is committed at its index. Terms never decrease along a log, so it is also lost
+// once an entry with a higher term is committed at a lower index.
+function willBeOverwritten(
+  { index, term }: LogEntry,
+  nodes: readonly NodeLog[],
+  logs: readonly Map<number, LogEntry>[],
+): boolean {
+  return logs.some((byIndex, i) => {
+    const other = byIndex.get(Math.min(index, nodes[i]!.commit_index));
+    return other?.committed && (other.index === index ? other.term !== term : other.term > term);
+  });
 }
 
 // The cells of a row must be true for each of its entries.
 function canShareRow(newer: Position, older: Position): boolean {
   return (
-    isInternal(newer.entry) &&
-    isInternal(older.entry) &&
-    older.entry.index === newer.entry.index - 1 &&
+    [...newer.entries, ...older.entries].every(({ entry }) => isInternal(entry)) &&
+    older.index === newer.index - 1 &&
     newer.cells.every(({ status, term }, i) => status === older.cells[i]!.status && term === older.cells[i]!.term)
   );
 }
 
 function rowOf(group: readonly Position[]): Row {
-  const { entry, text, conflict, cells } = group[0]!;
-  const entries = group.map((position) => position.entry).reverse();
-  const data = entries.length > 1 ? describeInternal(entries) : text;
-  const listed = group
+  const { index, entries, cells } = group[0]!;
+  const sides = entries.map((_, i) => sideOf(group.flatMap((position) => position.entries[i] ?? []).reverse()));
+  return { index, firstIndex: group.at(-1)!.index, sides, cells };
+}
+
+// `entries` are consecutive entries of one term, oldest first.
+function sideOf(entries: Position["entries"]): Side {
+  const { entry, text, conflicting } = entries[0]!;
+  const side = { term: entry.term, internal: isInternal(entry), conflicting };
+  if (entries.length === 1) return { ...side, data: text, details: text };
+  const data = describeInternal(entries.map((each) => each.entry));
+  const listed = entries
     .filter((each) => each.entry.kind !== "clock")
-    .map((each) => `${each.entry.index}: ${each.text}`)
-    .reverse();
-  const details = entries.length > 1 ? [data, ...listed].join("\n") : data;
-  const { index } = entry;
-  return { index, firstIndex: index - entries.length + 1, internal: isInternal(entry), data, details, conflict, cells };
+    .map((each) => `${each.entry.index}: ${each.text}`);
+  return { ...side, data, details: [data, ...listed].join("\n") };
 }
 
 // Returns the text for the row's indexes, such as "27" or "28–31".
