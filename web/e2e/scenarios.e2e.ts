@@ -98,6 +98,10 @@ describe("a complete run", () => {
     await untilAllDone("happy-path");
     await expect.poll(async () => (await lane("Writes"))?.split("; ")).toHaveLength(5);
     await dashboard.waitForTimelineEvent("scenario", "Happy path: passed");
+    const events = dashboard.page.getByRole("region", { name: "Events" });
+    await expect.poll(() => events.getByText("Write 5 keys").count()).toBe(0);
+    await events.getByText("This page", { exact: true }).click();
+    await events.getByText("Write 5 keys").waitFor();
   });
 
   it("leader crash", async () => {

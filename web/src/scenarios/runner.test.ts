@@ -354,11 +354,11 @@ it("adds steps and the verdict to the timeline", async () => {
     .timeline.events.map(({ kind, title }) => `${kind}: ${title}`)
     .reverse();
   expect(titles).toEqual([
-    "scenario: Check that the cluster is healthy",
-    "scenario: Delay a follower’s messages by 300 ms",
-    "scenario: Write 5 keys and measure the latency",
-    "scenario: Wait for the auto-heal delay, then heal the fault",
-    "scenario: Wait until the follower has caught up",
+    "scenario_step: Check that the cluster is healthy",
+    "scenario_step: Delay a follower’s messages by 300 ms",
+    "scenario_step: Write 5 keys and measure the latency",
+    "scenario_step: Wait for the auto-heal delay, then heal the fault",
+    "scenario_step: Wait until the follower has caught up",
     "scenario: Slow follower: passed",
   ]);
 });

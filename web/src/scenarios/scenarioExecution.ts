@@ -63,7 +63,7 @@ export class ScenarioExecution implements ScenarioContext {
     const dispatch = this.#store.dispatch;
     let remark: string | undefined;
     dispatch({ type: "run_step_started", scenario, step });
-    dispatch({ type: "note", kind: "scenario", at: Date.now(), title: steps[step] ?? "", detail: title });
+    dispatch({ type: "note", kind: "scenario_step", at: Date.now(), title: steps[step] ?? "", detail: title });
     let failed = true;
     try {
       const result = await work((text) => (remark = text));

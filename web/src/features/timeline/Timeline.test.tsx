@@ -72,6 +72,15 @@ it("can be filtered", () => {
   expect(kinds()).toEqual(["kv"]);
 });
 
+it("shows a scenario's steps only under This page, and its verdict also under All", () => {
+  const { store } = renderWith(<Timeline />);
+  act(() => store.dispatch({ type: "note", kind: "scenario_step", at: 1, title: "Write 5 keys" }));
+  act(() => store.dispatch({ type: "note", kind: "scenario", at: 2, title: "Happy path: passed" }));
+  expect(kinds()).toEqual(["scenario"]);
+  fireEvent.click(screen.getByLabelText("This page"));
+  expect(kinds()).toEqual(["scenario", "scenario_step"]);
+});
+
 it("claims that nothing has happened only if the server says so", () => {
   const { store } = renderWith(<Timeline />);
   expect(screen.queryByText("No events.")).toBeNull();

@@ -18,7 +18,7 @@ export function Timeline() {
   const own = useSelector((state) => state.timeline);
   const [filter, setFilter] = useState<Filter>("all");
   const entries = useMemo(() => entriesOf(history, own), [history, own]);
-  const shown = entries.filter(({ group }) => filter === "all" || group === filter);
+  const shown = entries.filter(({ group, kind }) => (filter === "all" ? kind !== "scenario_step" : group === filter));
   return (
     <Panel title="Events" aside={<p className="text-xs text-muted">last 15 minutes</p>} className="min-h-96 flex-1">
       <div className="px-2 pb-1">

@@ -17,6 +17,7 @@ export interface Entry {
 
 const PLAIN = { glyph: "•", color: "text-muted" };
 const NODE_UP = { glyph: "↑", color: "text-follower" };
+const SCENARIO = { glyph: "▸", color: "text-delayed" };
 const STYLES: Partial<Record<string, typeof PLAIN>> = {
   term_began: { glyph: "◆", color: "text-candidate" },
   leader_elected: { glyph: "★", color: "text-leader" },
@@ -24,7 +25,8 @@ const STYLES: Partial<Record<string, typeof PLAIN>> = {
   problem_ended: { glyph: "✓", color: "text-leader" },
   node_started: NODE_UP,
   members_changed: { glyph: "+", color: "text-accent" },
-  scenario: { glyph: "▸", color: "text-delayed" },
+  scenario: SCENARIO,
+  scenario_step: SCENARIO,
 };
 
 // Returns the entries of the timeline, newest first.
