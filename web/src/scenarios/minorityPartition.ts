@@ -28,7 +28,7 @@ export const minorityPartition: Scenario = {
       "A majority is enough to commit, so losing one follower does not stop the cluster. Without pre-vote, the " +
       "isolated node would raise its term with every election that it starts, and depose the leader when it returns. " +
       "With pre-vote it first asks whether it could win, gets no majority, and keeps its term.",
-    section: "§5.4.1 Election restriction; pre-vote: Ongaro’s dissertation, §9.6",
+    section: "§5.3 Log replication; pre-vote: Ongaro’s dissertation, §9.6",
   },
   async run(context) {
     const leader = await context.step(() => context.waitUntilHealthy());

@@ -20,9 +20,10 @@ export const packetLoss: Scenario = {
   explainer: {
     text:
       "Raft does not need a reliable network: the leader resends an append until it gets a response, and a follower " +
-      "skips entries that it already has. Heartbeats are sent several times per election timeout, so losing a few of " +
-      "them does not cause an election. The other nodes form the majority that commits.",
-    section: "§5.3 Log replication; §5.5 on retrying",
+      "skips entries that it already has. The other nodes form the majority that commits. If the follower misses " +
+      "several heartbeats in a row, it times out, but pre-vote prevents an election: it first asks whether it could " +
+      "win, and the others refuse because they still have a leader.",
+    section: "§5.3 Log replication; §5.5 on retrying; pre-vote: Ongaro’s dissertation, §9.6",
   },
   async run(context) {
     const leader = await context.step(() => context.waitUntilHealthy());

@@ -24,6 +24,11 @@ describe.each(scenarios)("$title", ({ id, fault, steps, explainer }) => {
   });
 });
 
+it.each(["minority-partition", "packet-loss", "slow-follower"])(
+  "%s credits pre-vote, because its follower times out at the default timings",
+  (id) => expect(scenarios.find((scenario) => scenario.id === id)!.explainer.text).toContain("pre-vote"),
+);
+
 it("formats latencies, and computes their median", () => {
   expect([formatMilliseconds(1.234), formatMilliseconds(12.6)]).toEqual(["1.2 ms", "13 ms"]);
   expect([formatRange([2.26, 8]), formatRange([9, 30]), formatRange([])]).toEqual(["2.3–8.0 ms", "9–30 ms", "—"]);

@@ -20,8 +20,10 @@ export const slowFollower: Scenario = {
   explainer: {
     text:
       "A write is committed as soon as a majority has stored it, so its latency depends on the fastest majority and " +
-      "not on the slowest node. The slow follower gets the same entries in the same order, only later.",
-    section: "§5.3 Log replication; §2 on slow servers",
+      "not on the slowest node. The slow follower gets the same entries in the same order, only later. At the " +
+      "default timeout of 150 ms, it also times out when the delay begins, but pre-vote prevents an election: the " +
+      "others still have a leader.",
+    section: "§5.3 Log replication; §2 on slow servers; pre-vote: Ongaro’s dissertation, §9.6",
   },
   async run(context) {
     const leader = await context.step(() => context.waitUntilHealthy());
