@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { nodeBoxes } from "@/features/topology/labels";
 import { arrowOf, between, placeNodes } from "@/features/topology/layout";
 
 describe.each([
@@ -18,6 +19,17 @@ describe.each([
     }
     for (const [i, a] of positions.entries()) {
       for (const b of positions.slice(i + 1)) expect(Math.hypot(a.x - b.x, a.y - b.y)).toBeGreaterThan(2 * radius);
+    }
+  });
+
+  it.each([3, 4, 5, 6, 7])("keeps the fault labels of %i nodes inside the drawing", (count) => {
+    const layout = placeNodes(count, width, height);
+    for (let i = 0; i < count; i++) {
+      const label = nodeBoxes({ name: "node1", state: "Leader", fault: "1000 ms" }, i, layout).at(-1)!;
+      // The label's outline needs a pixel too.
+      expect(label.y - label.height / 2).toBeGreaterThanOrEqual(1);
+      expect(label.x - label.width / 2).toBeGreaterThanOrEqual(1);
+      expect(label.x + label.width / 2).toBeLessThanOrEqual(width - 1);
     }
   });
 });

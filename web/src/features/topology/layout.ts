@@ -27,7 +27,7 @@ export interface Layout {
 const RADIUS = 21;
 // Height of the two lines of text below a node.
 const LINES_HEIGHT = 32;
-// Margin above the topmost nodes, which leaves room for their fault labels.
+// Margin above the topmost nodes, which leaves room for their fault labels. In unscaled pixels.
 const TOP_MARGIN = 14;
 // Distance from the top of a node's circle to the middle of its fault label.
 const BADGE = 4;
@@ -59,7 +59,7 @@ export function placeNodes(count: number, width: number, height: number): Layout
   );
   const ys = fill(
     corners.map(({ y }) => y),
-    radius + TOP_MARGIN,
+    radius + TOP_MARGIN * scale,
     height - radius - foot,
   );
   return {
