@@ -2,6 +2,7 @@
 // scroll.
 import type { Browser } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { brokenWords } from "./support/brokenWords";
 import { TestCluster } from "./support/cluster";
 import { Dashboard, launch } from "./support/dashboard";
 import { FAULTS, inject } from "./support/faults";
@@ -95,6 +96,22 @@ it("keeps the fields of a row in line, even if a label wraps", async ({ onTestFi
   await dashboard.field("Election timeout").fill("0.5");
   const top = async (label: string) => (await dashboard.field(label).boundingBox())!.y;
   expect(await top("Election timeout")).toBe(await top("Heartbeat"));
+});
+
+it("breaks the join command and the members' addresses only between words", async ({ onTestFinished }) => {
+  const cluster = await TestCluster.start(["node1"]);
+  onTestFinished(() => cluster.stop());
+  const dashboard = await Dashboard.open(browser, cluster.url(), "#/members");
+  onTestFinished(() => dashboard.close());
+  const command = dashboard.page.locator("#tab-members code");
+  const addresses = dashboard.page.locator("[data-member] p", { hasText: "127.0.0.1" });
+  for (let width = 240; width <= 480; width += 20) {
+    await dashboard.page.setViewportSize({ width, height: 844 });
+    await expect.poll(() => brokenWords(command)).toEqual([]);
+    await expect.poll(() => brokenWords(addresses)).toEqual([]);
+  }
+  await dashboard.field("gRPC").fill(`${"long".repeat(30)}:7004`);
+  await expect.poll(() => dashboard.fits()).toBe(true);
 });
 
 it("keeps long names distinguishable on every tab", async ({ onTestFinished }) => {

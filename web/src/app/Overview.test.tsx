@@ -11,7 +11,7 @@ it("shows the server's assessment, although every node reports that it is fine",
   expect(["health", "voters", "margin"].map(value)).toEqual(["▲ Degraded", "2/3", "0 voters"]);
   const item = within(screen.getByRole("region", { name: "Problems (1)" })).getByRole("listitem");
   expect(item).toHaveTextContent(/node3 is ill.*for 41 s.*Seen\.What to do: Run this\./);
-  expect(within(item).getByText("this").tagName).toBe("CODE");
+  expect(within(item).getByText("this").closest("code")?.textContent).toBe("this");
   expect(screen.getByRole("row", { name: /node3/ })).toHaveTextContent("443");
   expect(within(item).queryByRole("button")).toBeNull();
   expect(replicating()).toBe(1);
@@ -55,7 +55,7 @@ it.each(["HTTPS", "plain HTTP"])("shows the command that solves a problem, and c
   document.execCommand = () => !fireEvent.copy(document, { clipboardData: { setData: copied } });
   const problems = [problem("directory_lost", "node3", { command })];
   renderWith(<Overview />, storeWith({ cluster: cluster(), health: { ...silentNode3(), problems } }));
-  expect(screen.getByText(command).tagName).toBe("CODE");
+  expect(screen.getByText("replace").closest("code")?.textContent).toBe(command);
   fireEvent.click(screen.getByRole("button", { name: "Copy" }));
   await screen.findByText("Copied");
   expect(copied.mock.lastCall).toContain(command);

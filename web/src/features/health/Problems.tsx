@@ -5,6 +5,7 @@ import { styleOfProblem } from "@/components/healthStyles";
 import { Panel } from "@/components/Panel";
 import { formatDuration, formatTime } from "@/components/time";
 import { WithShortNames } from "@/components/WithShortNames";
+import { Words } from "@/components/Words";
 import { headingOf, shownProblems } from "@/features/health/wording";
 import { useSelector } from "@/state/hooks";
 import { currentHealth } from "@/state/state";
@@ -47,7 +48,7 @@ function ProblemItem({ problem, health }: { problem: Problem; health: Health }) 
         {command && (
           <span className="my-1.5 flex items-start gap-2">
             <code className="min-w-0 flex-1 rounded-md border border-line bg-panel px-2 py-2 font-mono text-xs whitespace-pre-wrap select-all">
-              {command}
+              <Words text={command} />
             </code>
             <CopyButton text={async () => command}>Copy</CopyButton>
           </span>
@@ -72,7 +73,7 @@ function WithCommands({ text }: { text: string }) {
         key={i}
         className="rounded border border-line bg-panel box-decoration-clone px-1 font-mono text-xs select-all"
       >
-        {part}
+        <Words text={part} />
       </code>
     ),
   );

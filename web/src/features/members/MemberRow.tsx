@@ -40,7 +40,7 @@ export function MemberRow({ member, status, isLeader, last_index, permissionErro
           {version && `v${version}`}
         </span>
       </div>
-      <p className="font-mono text-xs break-all text-muted">
+      <p className="font-mono text-xs wrap-anywhere text-muted *:inline-block">
         <span title="gRPC, for peers">{grpc || "—"}</span> · <span title="HTTP, for clients">{http || "—"}</span>
       </p>
       <ReplicationProgress member={member} last_index={last_index} />

@@ -3,6 +3,7 @@ import type { NewMember } from "@/api/members";
 import { PATH_PREFIX } from "@/api/pathPrefix";
 import { Button } from "@/components/Button";
 import { TextField } from "@/components/TextField";
+import { Words } from "@/components/Words";
 import { ChangeError } from "@/features/members/ChangeError";
 import type { MembershipChange } from "@/features/members/useMembershipChange";
 
@@ -31,6 +32,9 @@ export function NewMemberForm(props: NewMemberFormProps) {
   const node = { id: texts.id.trim(), grpc: texts.grpc.trim(), http: texts.http.trim() };
   const ready = node.id !== "" && ADDRESS.test(node.grpc) && ADDRESS.test(node.http);
   const started = texts.grpc !== "" || texts.http !== "";
+  const command =
+    `raftly-server -id ${node.id || "ID"} -grpc-addr ${node.grpc || ":7004"} -http-addr ${node.http || ":8004"} ` +
+    `-join ${PATH_PREFIX ? "URL_OF_A_MEMBER" : location.origin}`;
   const set = (name: keyof typeof texts) => (text: string) => setDraft({ ...draft, [name]: text });
 
   const submit = async (event: FormEvent) => {
@@ -70,10 +74,9 @@ export function NewMemberForm(props: NewMemberFormProps) {
         {started && !ready && <p className="text-xs text-down">Enter an id and two addresses as host:port</p>}
       </div>
       <ChangeError change={change} />
-      <p className="text-xs break-all text-muted">
+      <p className="text-xs text-muted">
         <code>
-          raftly-server -id {node.id || "ID"} -grpc-addr {node.grpc || ":7004"} -http-addr {node.http || ":8004"} -join{" "}
-          {PATH_PREFIX ? "URL_OF_A_MEMBER" : location.origin}
+          <Words text={command} />
         </code>
       </p>
     </form>

@@ -1,6 +1,7 @@
 // The page that raftly::simulator writes for a failing seed of a user's application. The lab's engine does not contain
 // that application, so this page shows the stored run and offers no way to change it.
 import type { Report } from "@/api/story";
+import { Words } from "@/components/Words";
 import { Header } from "@/features/lab/experiment/Header";
 import { Runs } from "@/features/lab/experiment/Runs";
 import type { Lab } from "@/features/lab/experiment/useLab";
@@ -15,7 +16,9 @@ export function ReportPage({ lab, report }: { lab: Lab; report: Report }) {
           <h1 className="text-xl leading-tight font-bold tracking-tight wrap-anywhere wide:text-2xl">{title}</h1>
           <p className="text-[0.8125rem] text-muted">
             The simulator may have shortened this run. To repeat the whole seed:{" "}
-            <code className="inline-block font-mono wrap-anywhere text-ink select-all">{report.replay}</code>
+            <code className="inline-block font-mono text-ink select-all">
+              <Words text={report.replay} />
+            </code>
           </p>
           {story && document && <Runs lab={lab} story={story} document={document} report={report} />}
         </article>

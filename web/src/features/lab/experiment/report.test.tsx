@@ -30,7 +30,7 @@ it("a report marks the values that differ, and offers nothing that needs the eng
   const diagnosis = within(await screen.findByRole("region", { name: "Where to look" }, { timeout: 30_000 }));
   expect(diagnosis.getByLabelText("differs").closest("tr")).toHaveTextContent("carol13796");
   expect(diagnosis.getByText("Look at the exporter.")).toBeInTheDocument();
-  expect(screen.getByText("./bank-sim --seed 2")).toBeInTheDocument();
+  expect(screen.getByText("./bank-sim").closest("code")?.textContent).toBe("./bank-sim --seed 2");
   for (const text of ["Experiment", "Protections", "Save the page", "Copy the link"]) {
     expect(screen.queryByText(text)).toBeNull();
   }

@@ -1,5 +1,6 @@
 // Says how a search has ended, and what that proves.
 import type { SeedResult } from "@/api/engine/seeds";
+import { Words } from "@/components/Words";
 import { formatCount } from "@/features/lab/seeds/Figures";
 import { SEEDS } from "@/features/lab/seeds/search";
 import { Outcome } from "@/features/lab/story/Outcome";
@@ -11,8 +12,8 @@ export function Failure({ failure, off }: { failure: SeedResult; off: string[] }
       <Outcome outcome={{ text: `Seed ${failure.seed} has found a violation.`, bad: true }} />
       {off.length === 0 && <p>All protections are on, so you have found a bug in Raftly. Please report it.</p>}
       <p>This command repeats exactly the same run on any computer:</p>
-      <code className="font-mono text-[0.8125rem] wrap-anywhere select-all">
-        raftly-sim --seed {failure.seed} --trace{without}
+      <code className="font-mono text-[0.8125rem] select-all">
+        <Words text={`raftly-sim --seed ${failure.seed} --trace${without}`} />
       </code>
       <details>
         <summary className="cursor-pointer">The checker’s report</summary>
