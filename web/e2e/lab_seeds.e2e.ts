@@ -32,6 +32,7 @@ it("finds the same seed as the native program for its first choice, shrinks it, 
   await page.getByText(`raftly-sim --seed ${seed} --trace --without vote_persistence`).waitFor();
   await lab.waitForStory();
   await lab.region("Damage").getByText("has forgotten that in its restart").first().waitFor();
+  await expect.poll(() => lab.region("Damage").getByText("has forgotten that in its restart").count()).toBe(1);
   await expect.poll(countPassed).toBe(seed - 1);
   await expect.poll(() => figure("Shrinking", "Reads and writes")).toMatch(/^[1-9]\d* → 0$/);
   const steps = lab.region("This run").getByRole("listitem");

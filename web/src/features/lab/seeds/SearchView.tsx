@@ -55,6 +55,7 @@ export function SearchView({ off, protections }: { off: string[]; protections: P
                 run="on"
                 protections={protections}
                 step={wrongAnswerIn(story.on)}
+                caption={({ text }) => (text === story.on.outcome.text ? "Here the rule is broken." : text)}
                 compact
                 captionFirst
               />
