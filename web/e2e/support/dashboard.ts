@@ -29,6 +29,17 @@ export function launch(moreArguments: string[] = []): Promise<Browser> {
   return chromium.launch({ executablePath: CHROMIUM, args: [...ARGUMENTS, ...moreArguments] });
 }
 
+export async function newContext(
+  browser: Browser,
+  url: string,
+  options: BrowserContextOptions = {},
+): Promise<BrowserContext> {
+  const context = await browser.newContext({ viewport: { width: 1280, height: 720 }, ...options });
+  context.setDefaultTimeout(TIMEOUT_MS);
+  if (DIST) await serveFrom(DIST, context, url);
+  return context;
+}
+
 export class Dashboard {
   // Problems that a test must not cause: uncaught errors, errors and warnings in the console, and requests to other
   // servers.
@@ -37,10 +48,7 @@ export class Dashboard {
   private constructor(readonly page: Page) {}
 
   static async open(browser: Browser, url: string, hash = "", options: BrowserContextOptions = {}): Promise<Dashboard> {
-    const context = await browser.newContext({ viewport: { width: 1280, height: 720 }, ...options });
-    context.setDefaultTimeout(TIMEOUT_MS);
-    if (DIST) await serveFrom(DIST, context, url);
-    const page = await context.newPage();
+    const page = await (await newContext(browser, url, options)).newPage();
     const dashboard = new Dashboard(page);
     page.on("console", (message) => {
       if (message.type() === "error" || message.type() === "warning") dashboard.pageErrors.push(message.text());

@@ -1,5 +1,5 @@
 import { readHistory } from "@/api/health";
-import { getErrorMessage } from "@/api/request";
+import { getErrorMessage, RequestError } from "@/api/request";
 import { activeFaults } from "@/state/faults";
 import type { AppStore, State } from "@/state/state";
 
@@ -19,7 +19,8 @@ export async function pollHistory(store: AppStore): Promise<never> {
       try {
         store.dispatch({ type: "history", history: await readHistory() });
       } catch (error) {
-        store.dispatch({ type: "history_failed", error: getErrorMessage(error) });
+        const refused = error instanceof RequestError && (error.status === 401 || error.status === 403);
+        store.dispatch({ type: "history_failed", error: getErrorMessage(error), refused });
       }
     }
     await new Promise((resolve) => setTimeout(resolve, CHECK_INTERVAL_MS));

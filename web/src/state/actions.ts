@@ -14,7 +14,7 @@ export type Action =
   | { type: "servedBy"; node: string }
   | { type: "note"; kind: LocalKind; at: number; title: string; detail?: string }
   | { type: "history"; history: History }
-  | { type: "history_failed"; error: string }
+  | { type: "history_failed"; error: string; refused: boolean }
   | { type: "preferences"; change: Partial<Preferences> }
   // A write of this page has ended. The HTTP status is 0 if there was no response.
   | { type: "write"; at: number; elapsedMs: number; status: number }

@@ -6,16 +6,18 @@ export interface HistoryState {
   latest: History | null;
   // Why the latest request for the history failed; "" if that request succeeded.
   error: string;
+  // Whether the node refused that request, for example because of the user's token.
+  refused: boolean;
 }
 
-export const initialHistory: HistoryState = { latest: null, error: "" };
+export const initialHistory: HistoryState = { latest: null, error: "", refused: false };
 
 export function reduceHistory(state: HistoryState, action: Action): HistoryState {
   switch (action.type) {
     case "history":
-      return { latest: action.history, error: "" };
+      return { latest: action.history, error: "", refused: false };
     case "history_failed":
-      return { ...state, error: action.error };
+      return { ...state, error: action.error, refused: action.refused };
     default:
       return state;
   }

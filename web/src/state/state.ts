@@ -54,6 +54,12 @@ export function currentHealth({ connection, clusterState }: State): Health | nul
   return connection.status === "open" && !clusterState.assessmentOverdue ? clusterState.health : null;
 }
 
+// Returns why the node refuses the event stream, or "" if it does not. Browsers hide the response to a failed stream, so
+// the reason comes from the request for the history, which needs the same permissions.
+export function streamRefusal({ connection, history }: State): string {
+  return connection.status === "reconnecting" && history.refused ? history.error : "";
+}
+
 export type ShownHealth = HealthState | "partitioned" | "unknown";
 
 // Returns the word for the cluster's state. A degraded cluster is "partitioned" if an injected fault cuts a link, or if

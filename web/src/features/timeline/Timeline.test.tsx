@@ -86,7 +86,7 @@ it("claims that nothing has happened only if the server says so", () => {
   expect(screen.queryByText("No events.")).toBeNull();
   act(() => store.dispatch({ type: "history", history: history([]) }));
   expect(screen.getByText("No events.")).toBeInTheDocument();
-  act(() => store.dispatch({ type: "history_failed", error: "HTTP 502" }));
+  act(() => store.dispatch({ type: "history_failed", error: "HTTP 502", refused: false }));
   expect(screen.queryByText("No events.")).toBeNull();
   expect(screen.getByText("Events may be missing: HTTP 502.")).toBeInTheDocument();
 });

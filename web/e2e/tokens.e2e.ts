@@ -1,0 +1,65 @@
+// Tests what the dashboard says when the node refuses the user's token.
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { Browser, Page } from "playwright-core";
+import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from "vitest";
+import { newToken, TestCluster } from "./support/cluster";
+import { launch, newContext } from "./support/dashboard";
+
+const directory = mkdtempSync(join(tmpdir(), "raftly-tokens-"));
+const [viewer, viewerEntry] = newToken("viewer", "read");
+const [writer, writerEntry] = newToken("writer", "write");
+const [app, appEntry] = newToken("app", "read,write");
+let cluster: TestCluster;
+let browser: Browser;
+let page: Page;
+
+beforeAll(async () => {
+  const tokens = join(directory, "tokens.json");
+  const restricted = JSON.stringify({ ...JSON.parse(appEntry), prefixes: ["app/"] });
+  writeFileSync(tokens, `[${[viewerEntry, writerEntry, restricted].join()}]`);
+  [cluster, browser] = await Promise.all([
+    TestCluster.start(["node1"], undefined, { flags: ["-tokens", tokens], token: viewer }),
+    launch(),
+  ]);
+});
+afterAll(async () => {
+  await Promise.all([cluster?.stop(), browser?.close()]);
+  rmSync(directory, { recursive: true });
+});
+beforeEach(async () => {
+  page = await (await newContext(browser, cluster.url())).newPage();
+  await page.goto(cluster.url());
+});
+afterEach(() => page.context().close());
+
+async function logIn(token: string): Promise<void> {
+  await page.getByLabel("Token").fill(token);
+  await page.getByRole("button", { name: "Log in", exact: true }).click();
+}
+
+const banner = () => page.getByRole("region", { name: "Connection" }).innerText();
+
+it.each([
+  ["has prefixes", app, "app may only access keys with its prefixes"],
+  ["lacks the role read", writer, "the role read is needed"],
+])("names the refusal if the token %s", async (_, token, refusal) => {
+  await logIn(token);
+  await expect.poll(banner).toContain(refusal);
+  await expect.poll(() => page.locator("body").innerText()).not.toMatch(/reconnecting/i);
+  await page.getByRole("button", { name: /^Log out/ }).click();
+  await logIn(viewer);
+  await page.locator('[data-stream="open"]').waitFor();
+});
+
+it("names the refusal once a restart of the node has ended the session", async () => {
+  await logIn(viewer);
+  await page.locator('[data-stream="open"]').waitFor();
+  await cluster.kill("node1");
+  await expect.poll(banner).toContain("Reconnecting");
+  cluster.startNode("node1");
+  await expect.poll(banner).toContain("no longer valid");
+  await page.getByRole("button", { name: /^Log out/ }).click();
+  await page.getByLabel("Token").waitFor();
+});
