@@ -1,1 +1,0 @@
-import{r as t,ab as n,aa as c}from"./lab-c996af14.js";function u(){const[e,s]=t.useState([]),[o,r]=t.useState();return t.useEffect(()=>void n().then(s,a=>r(c(a))),[]),{protections:e,failure:o}}export{u};
