@@ -26,7 +26,7 @@ endif
 help:
 	@echo 'make cluster        run a local cluster until Ctrl-C (NODES=3 DATA=data)'
 	@echo 'make test           build and run the tests (PRESET=debug, asan or tsan)'
-	@echo 'make test-short     the same without slow tests'
+	@echo 'make test-short     only the core, log, node, transports, store and one cluster'
 	@echo 'make build          build everything; installs missing packages (PRESET=)'
 	@echo 'make scenario       run a failure with and without its protection (NAME=)'
 	@echo 'make scenarios      run all scenarios and print a table'
@@ -58,7 +58,7 @@ test:
 	@tools/test.sh $(PRESET) $(JOBS)
 
 test-short:
-	@tools/test.sh $(PRESET) $(JOBS) --label-exclude slow
+	@tools/test.sh $(PRESET) $(JOBS) short
 
 build:
 	@tools/build.sh $(PRESET) $(JOBS)

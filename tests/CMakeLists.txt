@@ -20,6 +20,10 @@ set(computing_programs application_test chaos_test core_test disk_application_te
 # to the code under test, so a program that computes much would lose more time than it saves.
 set(unoptimized_programs "^(cluster.*|api|client|core|env|grpc.*|http|library_node|load|metrics|node_parts|transport)_test$")
 
+# `make test-short` builds and runs only these programs. None of them needs the simulator.
+set(short_programs cluster_test core_test grpc_test kv_test node_test storage_test transport_test)
+add_custom_target(short_tests)
+
 # Long programs run in several shards. GoogleTest deals the tests of a program out to its shards in turn.
 set(shards_of_cluster_chaos_test 2)
 set(shards_of_cluster_health_test 3)
@@ -42,16 +46,19 @@ function(raftly_add_entry entry program)
     set(resource waiting)
   endif()
   set_tests_properties(${entry} PROPERTIES TIMEOUT ${hang_timeout} RESOURCE_GROUPS ${resource}:1)
+  if(program IN_LIST short_programs)
+    set_tests_properties(${entry} PROPERTIES LABELS short)
+    add_dependencies(short_tests ${program})
+  endif()
 endfunction()
 
-# raftly_add_program(<program> <labels>) adds the ctest entries of a GoogleTest binary: <program>, or <program>.1 and so on.
-function(raftly_add_program program labels)
+# raftly_add_program(<program>) adds the ctest entries of a GoogleTest binary: <program>, or <program>.1 and so on.
+function(raftly_add_program program)
   # The release check runs the exhaustive tests.
   set(command $<TARGET_FILE:${program}> --gtest_filter=-Exhaustive*)
   set(shards ${shards_of_${program}})
   if(NOT shards)
     raftly_add_entry(${program} ${program} ${command})
-    set_tests_properties(${program} PROPERTIES LABELS "${labels}")
     return()
   endif()
   foreach(shard RANGE 1 ${shards})
@@ -60,16 +67,16 @@ function(raftly_add_program program labels)
     raftly_add_entry(${entry} ${program} ${command}
                      --gtest_output=xml:${PROJECT_BINARY_DIR}/test-reports/${entry}.xml)
     # The cost makes ctest start the shards first, so that the short programs fill the gaps at the end.
-    set_tests_properties(${entry} PROPERTIES LABELS "${labels}" COST 1000
+    set_tests_properties(${entry} PROPERTIES COST 1000
                                              ENVIRONMENT "GTEST_TOTAL_SHARDS=${shards};GTEST_SHARD_INDEX=${index}")
   endforeach()
 endfunction()
 
-# raftly_test(<name> [SLOW] [PORTABLE_TOO] SOURCES … LIBS …) adds a GoogleTest binary, and its ctest entries.
-# `make test` counts the individual tests. `make test-short` skips binaries that are marked SLOW.
+# raftly_test(<name> [PORTABLE_TOO] SOURCES … LIBS …) adds a GoogleTest binary, and its ctest entries.
+# `make test` counts the individual tests.
 # PORTABLE_TOO links the same tests a second time, as <name>_portable, with the variant of base/os that macOS uses.
 function(raftly_test name)
-  cmake_parse_arguments(ARG "SLOW;PORTABLE_TOO" "" "SOURCES;LIBS" ${ARGN})
+  cmake_parse_arguments(ARG "PORTABLE_TOO" "" "SOURCES;LIBS" ${ARGN})
   add_executable(${name} ${ARG_SOURCES})
   target_compile_definitions(${name} PRIVATE RAFTLY_TEST_SOURCE_DIR="${CMAKE_CURRENT_SOURCE_DIR}"
                                              RAFTLY_BIN_DIR="${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
@@ -84,15 +91,12 @@ function(raftly_test name)
   endif()
   foreach(program IN LISTS programs)
     target_link_libraries(${program} PRIVATE ${ARG_LIBS} GTest::gmock_main)
-    if(ARG_SLOW)
-      raftly_add_program(${program} slow)
-    else()
-      raftly_add_program(${program} "")
-    endif()
+    raftly_add_program(${program})
   endforeach()
 endfunction()
 
 # raftly_python_test(<file> [SLOW]) adds a test program in Python, which may import server/client/python/support.py.
+# ctest starts a SLOW one early.
 function(raftly_python_test file)
   cmake_path(GET file STEM name)
   raftly_add_entry(python_${name} python_${name} ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/${file})
@@ -100,7 +104,7 @@ function(raftly_python_test file)
                   PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/server/client/python)
   set_tests_properties(python_${name} PROPERTIES ENVIRONMENT "${environment}")
   if(SLOW IN_LIST ARGN)
-    set_tests_properties(python_${name} PROPERTIES LABELS slow COST 2000)
+    set_tests_properties(python_${name} PROPERTIES COST 2000)
   endif()
 endfunction()
 

@@ -64,6 +64,7 @@ if [[ $preset == release && ! -e build/release/bin/${1:-core_test} ]]; then
   case ${1:-all} in
     all) echo 'The first build of everything takes 10 to 20 minutes on two cores.' ;;
     raftly-server) echo 'The first build takes 3 to 6 minutes on two cores.' ;;
+    short_tests) [[ -e build/release/bin/core_test ]] || echo 'Building the short tests takes 3 to 6 minutes after make cluster, on two cores.' ;;
     raftly-*) echo 'The first build takes 1 to 4 minutes on two cores.' ;;
   esac
 fi

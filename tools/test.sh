@@ -1,21 +1,20 @@
 #!/bin/bash
-# Builds a preset, runs its tests, and finally prints "N passed, N failed": test.sh <preset> <jobs> [ctest arguments].
+# Builds a preset, runs its tests, and finally prints "N passed, N failed": test.sh <preset> <jobs> [short].
+# With "short", it builds and runs only the programs that tests/CMakeLists.txt lists for `make test-short`.
 #
 # ctest runs one process per test binary or shard. This script counts the GoogleTest cases in the XML reports. A process
 # that fails without a failed test case (because of a crash, a timeout or a sanitizer report at exit) counts as one failure.
 set -o pipefail
 cd "$(dirname "$0")/.." || exit
 
-preset=$1 build=build/$1 jobs=$2
-shift 2
-tools/build.sh "$preset" "$jobs" || { echo '0 passed, 1 failed'; exit 1; }
+preset=$1 build=build/$1 jobs=$2 short=${3:-}
+tools/build.sh "$preset" "$jobs" ${short:+short_tests} || { echo '0 passed, 1 failed'; exit 1; }
 
-case "$preset$*" in
-  release) minutes='4 to 9 minutes' ;;
-  release*) minutes='2 to 4 minutes' ;;
-  *) minutes='several times as long as with make test' ;;
-esac
-if [[ $(uname) == Linux ]]; then
+minutes='4 to 9 minutes'
+[[ $preset == release ]] || minutes='several times as long as with make test'
+if [[ -n $short ]]; then
+  echo 'Running the short tests. make test runs all.'
+elif [[ $(uname) == Linux ]]; then
   echo 'Running all tests but those of the dashboard (tools/web.sh test).'
   echo "Time on two idle cores: $minutes."
 else
@@ -41,7 +40,7 @@ if [[ $preset == release || $preset == newest ]]; then
 END
   schedule=(--parallel $((jobs + waiting)) --resource-spec-file "$PWD/$build/test-slots.json")
 fi
-tools/with_dots.sh ctest --test-dir "$build" "${schedule[@]}" --output-on-failure --no-tests=error "$@"
+tools/with_dots.sh ctest --test-dir "$build" "${schedule[@]}" --output-on-failure --no-tests=error ${short:+-L short}
 status=$?
 # ctest's summary names only the programs that have failed, so add their test cases and the lines of their assertions.
 grep -asE ': Failure$|^\[  FAILED  \] .* ms\)$|^(FAIL|ERROR): test_' "$build/Testing/Temporary/LastTest.log" |
@@ -70,7 +69,7 @@ fi
 ((status == 0 || failed > 0)) || failed=1
 ((passed > 0 || failed > 0)) || failed=1
 
-[[ $(uname) == Linux ]] || echo 'Only tests/{core,chaos,scenarios} ran. The rest was left out: run it on Linux.'
+[[ $(uname) == Linux ]] || echo 'Only tests/{core,chaos,scenarios} can run here. The rest was left out.'
 ((skipped == 0)) || echo "$skipped skipped"
 echo "$passed passed, $failed failed"
 ((failed == 0))

@@ -8,8 +8,8 @@ set_source_files_properties(checker_test.cc checker_versions_test.cc PROPERTIES 
 # This test links no key-value code, which proves that the simulator needs none.
 raftly_test(application_test SOURCES application_test.cc application_server_test.cc bootstrap_test.cc search_test.cc LIBS raftly_sim)
 
-raftly_test(disk_application_test SLOW SOURCES disk_application_test.cc LIBS raftly_sim)
+raftly_test(disk_application_test SOURCES disk_application_test.cc LIBS raftly_sim)
 
-raftly_test(slow_links_test SLOW SOURCES slow_links_test.cc LIBS raftly_sim_kv)
+raftly_test(slow_links_test SOURCES slow_links_test.cc LIBS raftly_sim_kv)
 
 raftly_test(failed_syncs_test SOURCES failed_syncs_test.cc wal_crashes_test.cc LIBS raftly_sim)

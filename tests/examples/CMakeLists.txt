@@ -15,6 +15,6 @@ add_executable(sql-sim ${examples}/sqlite/simulate.cc)
 target_link_libraries(sql-sim PRIVATE example_sql raftly::simulator)
 
 raftly_test(sql_machine_test SOURCES sql_machine_test.cc LIBS example_sql raftly_adapter)
-raftly_test(sql_simulation_test SLOW SOURCES sql_simulation_test.cc LIBS example_sql raftly::simulator)
-raftly_test(several_files_test SLOW SOURCES several_files_test.cc LIBS raftly::simulator absl::strings absl::str_format)
+raftly_test(sql_simulation_test SOURCES sql_simulation_test.cc LIBS example_sql raftly::simulator)
+raftly_test(several_files_test SOURCES several_files_test.cc LIBS raftly::simulator absl::strings absl::str_format)
 raftly_python_test(sql_cluster_test.py SLOW)

@@ -10,5 +10,5 @@ raftly_test(grpc_test PORTABLE_TOO
   LIBS raftly_grpc raftly_listener raftly_proto_grpc test_cluster OpenSSL::Crypto)
 set_tests_properties(grpc_test PROPERTIES ENVIRONMENT TSAN_OPTIONS=ignore_noninstrumented_modules=1)
 
-raftly_test(grpc_link_test SLOW SOURCES grpc_link_test.cc LIBS raftly_grpc raftly_link)
+raftly_test(grpc_link_test SOURCES grpc_link_test.cc LIBS raftly_grpc raftly_link)
 set_tests_properties(grpc_link_test PROPERTIES ENVIRONMENT TSAN_OPTIONS=ignore_noninstrumented_modules=1)
