@@ -10,7 +10,7 @@ _PROGRAM_candidates() {
     fi
     while IFS='|' read -r after word takes description; do
       [[ $after == "$command" || $after == '*' ]] || continue
-      [[ $word == "$typed" || ($word == ADDR && $typed != -*) ]] || continue
+      [[ $word == "$typed" ]] || continue
       if [[ $word == -* ]]; then argument=$takes; else command=${command:+$command }$word; fi
       break
     done < <(_PROGRAM_words)

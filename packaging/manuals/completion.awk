@@ -27,11 +27,8 @@ function offer_words(command, synopsis, description,    words, count, i, word, a
 }
 
 END {
-  # If the commands follow an address, as those of raftly-client do, the word ADDR stands for any address.
-  for (i = 1; i <= blocks; i++) if (kind[i] == "usage" && term[i] ~ /ADDR.* COMMAND/) address = "ADDR"
   print "_" program "_words() {\n  cat <<'END'"
-  for (i = 1; i <= blocks; i++) if (kind[i] == "item" && term[i] !~ /^[0-9]/) offer_words(address, term[i], text[i])
+  for (i = 1; i <= blocks; i++) if (kind[i] == "item" && term[i] !~ /^[0-9]/) offer_words("", term[i], text[i])
   for (i = 1; i <= blocks; i++) if (kind[i] == "usage") offer_words("", substr(term[i], length(program) + 2), text[i])
-  if (address) offer("", address, "", "")
   print "END\n}"
 }

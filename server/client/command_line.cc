@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "absl/status/status.h"
+#include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
@@ -23,6 +24,7 @@ namespace {
 using Verb = ClientCommand::Verb;
 
 constexpr std::chrono::seconds kDefaultLockTtl{10};
+constexpr char kDefaultAddress[] = "localhost:8001";
 
 struct VerbSpec {
   Verb verb;
@@ -158,6 +160,7 @@ FlagTable::Rows CommandFlags(ClientCommand& c, std::optional<Verb> verb) {
   add("lease", Storing(StorePositive, c.lease), {kPut});
   add("ttl", Storing(StoreTtl, c), {kLock});
   add("wait", Storing(StoreWait, c), {kLock});
+  add("close", Storing(StoreBoolean, c.close, boolean), {kLock});
   add("once", Storing(StoreBoolean, c.once, boolean), {kLeaseKeepAlive});
   add("stale", Storing(StoreBoolean, c.stale, boolean), {kGet, kList, kWatch});
   add("limit", Storing(StoreLimit, c), {kList});
@@ -227,6 +230,11 @@ class ArgumentReader {
 
   size_t left() const { return words_.size() - at_; }
   const std::string& Take() { return words_[at_++]; }
+  // An invalid address counts too, such as the empty one of an unset shell variable.
+  bool IsAtAddress() const {
+    const std::string& word = words_[at_];
+    return word.empty() || word == "localhost" || word.find_first_of(":,.0123456789") != word.npos;
+  }
 
  private:
   absl::Status CheckCommandFlag(const std::string& name, const FlagTable::Rows& accepted) {
@@ -254,6 +262,23 @@ class ArgumentReader {
   std::set<std::string> taken_;  // the flags of the command that were read so far
 };
 
+// Sets the addresses, and the files that no flag has set. The variables describe one cluster together, so they must not
+// be used with an address from the command line: the token would reach another cluster.
+absl::Status TakeFromEnvironment(const ClientEnvironment& environment, ClientCommand& command) {
+  std::string addresses;
+  for (const auto& [name, out] :
+       {std::pair("RAFTLY_CLIENT_ADDR", &addresses), std::pair("RAFTLY_CLIENT_CA", &command.ca_certificates),
+        std::pair("RAFTLY_CLIENT_TOKEN_FILE", &command.token_file)}) {
+    const char* value = environment(name);
+    if (value == nullptr || !out->empty()) continue;
+    if (*value == '\0')
+      return absl::InvalidArgumentError(absl::StrCat(name, " is empty: give it a value, or unset it"));
+    *out = value;
+  }
+  command.endpoints = absl::StrSplit(addresses.empty() ? kDefaultAddress : addresses, ',');
+  return absl::OkStatus();
+}
+
 absl::Status CheckEndpoints(const ClientCommand& command) {
   for (const std::string& text : command.endpoints) {
     const auto endpoint = client::ParseEndpoint(text);
@@ -262,7 +287,8 @@ absl::Status CheckEndpoints(const ClientCommand& command) {
           absl::StrCat("address \"", text, "\": ", std::string(endpoint.status().message())));
     }
     if (!endpoint->tls && !command.ca_certificates.empty()) {
-      return absl::InvalidArgumentError(absl::StrCat("-ca: \"", text, "\" does not begin with https://"));
+      return absl::InvalidArgumentError(
+          absl::StrCat("address \"", text, "\" must begin with https://, because -ca or RAFTLY_CLIENT_CA is set"));
     }
   }
   return absl::OkStatus();
@@ -373,7 +399,8 @@ absl::Status SetOperands(const std::vector<std::string>& operands, ClientCommand
 
 }  // namespace
 
-absl::StatusOr<ClientCommand> ParseClientCommand(const std::vector<std::string>& arguments) {
+absl::StatusOr<ClientCommand> ParseClientCommand(const std::vector<std::string>& arguments,
+                                                 const ClientEnvironment& environment) {
   ClientCommand command;
   ArgumentReader words(arguments, command);
   if (absl::Status status = words.TakeLeadingFlags(); !status.ok()) return status;
@@ -382,12 +409,7 @@ absl::StatusOr<ClientCommand> ParseClientCommand(const std::vector<std::string>&
     command.file = arguments.back();
     return command;
   }
-  if (words.left() < 2) return absl::InvalidArgumentError("expected ADDR and a command, as in: localhost:8001 status");
-  const std::string addresses = words.Take();
-  if (Verbs().contains(addresses) || addresses == "member" || addresses == "lease") {
-    return absl::InvalidArgumentError(absl::StrCat("put an address first, as in: localhost:8001 ", addresses, " ..."));
-  }
-  command.endpoints = absl::StrSplit(addresses, ',');
+  if (words.left() > 0 && words.IsAtAddress()) command.endpoints = absl::StrSplit(words.Take(), ',');
   if (absl::Status status = CheckEndpoints(command); !status.ok()) return status;
   if (absl::Status status = words.TakeLeadingFlags(); !status.ok()) return status;
   if (words.left() == 0) return absl::InvalidArgumentError("expected a command");
@@ -409,6 +431,9 @@ absl::StatusOr<ClientCommand> ParseClientCommand(const std::vector<std::string>&
   command.verb = verb->second.verb;
   const auto operands = words.TakeOperands(command.verb);
   if (!operands.ok()) return operands.status();
+  if (command.endpoints.empty()) {
+    if (absl::Status status = TakeFromEnvironment(environment, command); !status.ok()) return status;
+  }
   // Check the server addresses again now that all flags are parsed, because the -ca flag requires https://.
   if (absl::Status status = CheckEndpoints(command); !status.ok()) return status;
   if (absl::Status status = CheckTokenStaysSecret(command); !status.ok()) return status;
@@ -426,15 +451,18 @@ absl::StatusOr<ClientCommand> ParseClientCommand(const std::vector<std::string>&
   return command;
 }
 
-constexpr char kClientUsage[] = R"(example: raftly-client localhost:8001 put greeting hello
-         raftly-client localhost:8001 get greeting
+constexpr char kClientUsage[] = R"(example: raftly-client put greeting hello
+         raftly-client localhost:8002 get greeting
 
-usage: raftly-client [FLAGS] ADDR[,ADDR...] COMMAND
+usage: raftly-client [FLAGS] [ADDR[,ADDR...]] COMMAND
        raftly-client verify FILE
+       raftly-client help [COMMAND]
 
 ADDR is the address of any node: host:port, :port, http://host:port or
 https://host:port. With several addresses, the client tries the next one if a
-node does not respond.
+node does not respond. Without ADDR, and only then, the client reads the
+variables RAFTLY_CLIENT_ADDR (default localhost:8001), RAFTLY_CLIENT_CA and
+RAFTLY_CLIENT_TOKEN_FILE.
 
 Keys:
   put KEY VALUE [-if-version N | -if-absent] [-lease ID]
@@ -467,12 +495,12 @@ Keys:
                           permanent
 
 Leases:
-  lock NAME [-ttl SECONDS] [-wait SECONDS] -- COMMAND...
+  lock NAME [-ttl SECONDS] [-wait SECONDS] [-close] -- COMMAND...
                           wait for the lock, and become COMMAND; the lock is
-                          held until COMMAND and the programs that it starts
-                          have ended; if the lease (default 10 s) may be lost,
-                          COMMAND gets TERM and then KILL; sets RAFTLY_LOCK_KEY
-                          and RAFTLY_LOCK_TOKEN for fencing
+                          held until COMMAND and, without -close, the programs
+                          that it starts have ended; if the lease (default 10 s)
+                          may be lost, COMMAND gets TERM and then KILL; sets
+                          RAFTLY_LOCK_KEY and RAFTLY_LOCK_TOKEN for fencing
   lease grant SECONDS     create a lease with this time to live, and print its
                           id
   lease keep-alive ID [-once]
@@ -515,19 +543,31 @@ other flags may also stand before it. Words after -- are never flags.
   -version                as the first argument: print the version
 
 exit status
-  0  success
-  1  not executed: invalid command line or request, or no node executed it
-     before the deadline
-  3  get: the key does not exist
-  4  -if-version or -if-absent did not match; txn: "else" was executed
-  5  outcome unknown: a node may have executed the request; the message says how
-     to find out
-  6  the token is missing or unknown, or its role does not permit the request
-  7  health: the cluster is degraded
-  8  health: the cluster has a critical problem
-  75 lock: the lock was still held after the time of -wait
+  0   success
+  1   not executed: invalid command line or request, or no node executed it
+      before the deadline
+  3   get: the key does not exist
+  4   -if-version or -if-absent did not match; txn: "else" was executed
+  5   outcome unknown: a node may have executed the request; the message says
+      how to find out
+  6   the token is missing or unknown, or its role does not permit the request
+  7   health: the cluster is degraded
+  8   health: the cluster has a critical problem
+  75  lock: the lock was still held after the time of -wait
 )";
 
-std::string ClientUsage() { return kClientUsage; }
+absl::StatusOr<std::string> ClientUsage(const std::string& command) {
+  if (command.empty()) return kClientUsage;
+  std::string usage;
+  bool is_wanted = false;
+  for (const absl::string_view line : absl::StrSplit(kClientUsage, '\n')) {
+    // The description of a command is indented further than its name.
+    if (!absl::StartsWith(line, "   ")) is_wanted = absl::StartsWith(absl::StrCat(line, " "), "  " + command + " ");
+    if (is_wanted) absl::StrAppend(&usage, line, "\n");
+  }
+  if (usage.empty()) return absl::InvalidArgumentError(UnknownName("command", command, CommandsLike(command)));
+  return "usage: raftly-client [FLAGS] [ADDR[,ADDR...]] COMMAND\n\n" + usage +
+         "\nraftly-client help explains ADDR, the common flags and the exit statuses.\n";
+}
 
 }  // namespace raftly

@@ -3,6 +3,8 @@
 
 #include <chrono>
 #include <cstdint>
+#include <cstdlib>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -74,6 +76,7 @@ struct ClientCommand {
   std::chrono::milliseconds ttl{0};       // lifetime of the lease that `lease grant` or `lock` creates
   bool once = false;                      // for `lease keep-alive`: renew the lease once, then exit
   std::vector<std::string> program = {};  // for `lock`: the program to run, and its arguments
+  bool close = false;                     // for `lock`: programs that the command leaves behind do not hold the lock
   // For `lock`: how long to wait for another holder. The default is forever.
   std::optional<std::chrono::milliseconds> wait = {};
 
@@ -88,10 +91,15 @@ struct ClientCommand {
   bool operator==(const ClientCommand&) const = default;
 };
 
+// Returns the value of an environment variable, or null, like getenv.
+using ClientEnvironment = std::function<const char*(const char* name)>;
+
 // Parses `arguments`, the command line without the program's name. If it is invalid, returns InvalidArgument with a
 // one-line message.
-absl::StatusOr<ClientCommand> ParseClientCommand(const std::vector<std::string>& arguments);
+absl::StatusOr<ClientCommand> ParseClientCommand(const std::vector<std::string>& arguments,
+                                                 const ClientEnvironment& environment = std::getenv);
 
-std::string ClientUsage();
+// Returns the help for a command such as "put", "member" or "member add", or the whole help if `command` is empty.
+absl::StatusOr<std::string> ClientUsage(const std::string& command = {});
 
 }  // namespace raftly

@@ -182,10 +182,10 @@ class Runner {
     switch (command_.verb) {
       case Verb::kPut:
         if (command_.from_stdin) return PutStandardInput(client, write);
-        return PrintVersion(client.Put(key, command_.value, write), absl::StrCat("OK: ", key, " = ", command_.value));
+        return Put(client, command_.value, write);
       case Verb::kDelete:
         if (command_.prefix) return DeletePrefix(client);
-        return PrintVersion(client.Delete(key, write), absl::StrCat("OK: deleted ", key));
+        return PrintVersion(client.Delete(key, write), absl::StrCat("OK: ", key, " is now absent"));
       case Verb::kGet:
         return Get(client);
       case Verb::kAdd:
@@ -286,8 +286,13 @@ class Runner {
     // In a pipeline, empty input usually means that the previous command has failed.
     if (value.empty() && !command_.allow_empty)
       return absl::InvalidArgumentError("standard input is empty; to store an empty value, add -allow-empty");
-    return PrintVersion(client.Put(command_.key, value, write),
-                        absl::StrCat("OK: ", command_.key, ": ", value.size(), " bytes"));
+    return Put(client, value, write);
+  }
+
+  // Does not print the value, which may be a secret.
+  absl::Status Put(client::Client& client, const std::string& value, const client::WriteOptions& write) {
+    const absl::StatusOr<uint64_t> version = client.Put(command_.key, value, write);
+    return PrintVersion(version, absl::StrCat("OK: ", command_.key, " has version ", version.value_or(0)));
   }
 
   absl::Status DeletePrefix(client::Client& client) {

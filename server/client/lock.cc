@@ -241,13 +241,14 @@ class Keeper {
     key_loss_ = InBackground([this] { entry_->AwaitLoss(); });
     // Daemons and programs of other users outlive EndCommand. The lease often still exists, and then covers them.
     for (bool has_signalled = false; CommandRuns(); Pause()) {
+      if (command_.OwnProcessEnded()) continue;  // what it has left behind may be a service
       if ((IsReady(key_loss_) || TimeForTerm()) && !std::exchange(has_signalled, true)) EndCommand();
     }
   }
 
   bool CommandRuns() {
     if (!command_.OwnProcessEnded()) return true;
-    if (!command_.Runs()) return false;
+    if (options_.close || !command_.Runs()) return false;
     LeaveCapturedOutput();  // we may hold the lock for a daemon
     return true;
   }

@@ -37,6 +37,9 @@ LockedCommand::LockedCommand(pid_t pid, int command_end, int keeper_end, Clock::
   // Each target takes a descriptor.
   const rlimit highest{os::HighestDescriptorLimit(), os::HighestDescriptorLimit()};
   setrlimit(RLIMIT_NOFILE, &highest);
+  for (const auto& [child, parent] : os::ListProcesses()) {
+    if (parent == pid) older_children_.try_emplace(child, child);
+  }
 }
 
 std::string LockedCommand::VariableOf(pid_t pid, uint64_t lease) {
@@ -126,6 +129,7 @@ bool LockedCommand::FindTargets(Clock::time_point deadline) {
 
 void LockedCommand::AddTarget(pid_t pid) {
   if (pid == pid_ || pid == getpid()) return;
+  if (const auto older = older_children_.find(pid); older != older_children_.end() && !older->second.Ended()) return;
   const auto [target, is_new] = targets_.try_emplace(pid, pid);
   if (is_new && target->second.Ended()) targets_.erase(target);
 }

@@ -34,7 +34,7 @@ class LockedCommand {
   bool Runs();
   bool OwnProcessEnded() { return process_.Ended(); }
   // These send TERM and KILL to the command, to its programs, and to all their descendants. They spare daemons,
-  // which may serve others too.
+  // which may serve others too, and children that are older than the command.
   void Terminate();
   void Kill();
 
@@ -60,6 +60,8 @@ class LockedCommand {
   ino_t command_end_inode_ = 0;
   std::string variable_;
   os::ProcessWatch process_;
+  // The caller started these before it became the client with `exec`, so they do not belong to the command.
+  std::map<pid_t, os::ProcessWatch> older_children_;
   pid_t last_with_variable_ = 0;  // saves the search while this process lives
   // The other processes that are being ended. Once its parent has ended, a process might not be found again.
   std::map<pid_t, os::ProcessWatch> targets_;

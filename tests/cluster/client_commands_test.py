@@ -240,15 +240,53 @@ class LockTest(CommandTest):
     def test_program_of_the_command_holds_the_lock_and_is_killed_however_it_was_started(self):
         for script in (f"timeout 1000 {self.STUBBORN}; true",
                        from_python(f"env -i setsid {self.STUBBORN}"),  # only its parent shows whose it is
-                       from_python(self.STUBBORN, call="Popen"),  # only its environment
-                       "exec setsid " + from_python(self.STUBBORN, call="Popen"),
-                       f"env -i {self.STUBBORN} &"):  # only its descriptor
+                       from_python(self.STUBBORN, call="Popen") + "; cat",  # only its environment
+                       "exec setsid sh -c " + shlex.quote(from_python(self.STUBBORN, call="Popen") + "; cat"),
+                       f"(env -i {self.STUBBORN} &); cat"):  # only its descriptor
             with self.subTest(script):
                 child = self.read_pid(self.locked(script, prefix=("sh", "-c", '"$@"; true', "caller")))
                 self.assert_busy()
                 self.await_queue(1)
                 self.revoke()
                 self.assertTrue(eventually(lambda: has_ended(child)))
+
+    def keeper_runs(self):
+        return subprocess.run(["pgrep", "-f", f"lock {self.name} "], stdout=subprocess.DEVNULL).returncode == 0
+
+    def test_program_that_outlives_the_command_holds_the_lock_but_gets_no_signal(self):
+        service = """sh -c 'trap "touch signalled" TERM; echo $$; until [ -e stop ]; do sleep 0.1; done; touch done'"""
+        for script in (from_python(service, call="Popen"), "exec setsid " + from_python(service, call="Popen"),
+                       f"env -i {service} &"):
+            with self.subTest(script):
+                holder = self.locked(script, prefix=("sh", "-c", '"$@"; true', "caller"))
+                self.read_pid(holder)
+                holder.wait()
+                self.assert_busy()
+                self.await_queue(1)
+                self.revoke()
+                self.assertEqual(self.finish(self.locked("sleep 1.5")), (0, ""))  # longer than the time until KILL
+                (self.folder / "stop").touch()
+                self.assertTrue(eventually(lambda: not self.keeper_runs()))
+                self.assertEqual({path.name for path in self.folder.iterdir()}, {"stop", "done"})
+                for path in self.folder.iterdir():
+                    path.unlink()
+
+    def test_loss_spares_a_child_that_is_older_than_the_command(self):
+        holder = self.locked(self.STUBBORN_CHILD, prefix=("sh", "-c", 'sleep 1000 & echo $!; exec "$@"', "caller"))
+        sidecar, child = self.read_pid(holder), self.read_pid(holder)
+        self.revoke()
+        self.assertTrue(eventually(lambda: has_ended(child) and not self.keeper_runs()))
+        self.assertFalse(has_ended(sidecar))
+
+    def test_close_releases_the_lock_with_the_command_but_still_ends_its_children_at_a_loss(self):
+        agent = self.read_pid(self.locked(f"{self.STUBBORN} &", "-close"))
+        self.await_queue(0)
+        self.assertFalse(has_ended(agent))
+        child = self.read_pid(self.locked(self.STUBBORN_CHILD, "-close"))
+        self.assert_busy()
+        self.await_queue(1)
+        self.revoke()
+        self.assertTrue(eventually(lambda: has_ended(child)))
 
     def test_loss_of_the_outer_lock_ends_a_nested_command_and_releases_its_lock(self):
         inner = f"{self.name}-inner"

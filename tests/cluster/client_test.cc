@@ -23,13 +23,30 @@ class Client : public ::testing::Test {
     return RunToEnd(arguments);
   }
 
+  std::string Version(const std::string& key) {
+    const std::string etag = cluster_.Get(1, key).Header("etag");
+    return etag.substr(1, etag.size() - 2);
+  }
+
   TestCluster cluster_{1};
 };
+
+TEST_F(Client, TakesItsAddressFromTheEnvironment) {
+  const std::string variable = "RAFTLY_CLIENT_ADDR=127.0.0.1:" + std::to_string(cluster_.http_port(1));
+  EXPECT_EQ(RunToEnd({"/usr/bin/env", variable, ClientBinary(), "add", "n"}).out, "n = 1\n");
+}
+
+TEST_F(Client, HelpExplainsOneCommandOrAll) {
+  EXPECT_EQ(RunToEnd({ClientBinary(), "help"}).out, RunToEnd({ClientBinary(), "-help"}).out);
+  EXPECT_THAT(Call({"help", "member", "add"}).out,
+              testing::AllOf(HasSubstr("-learner"), testing::Not(HasSubstr("member remove"))));
+  EXPECT_THAT(RunToEnd({ClientBinary(), "help", "lok"}).err, HasSubstr("did you mean lock?"));
+}
 
 TEST_F(Client, PutsGetsAndDeletes) {
   const RunResult put = Call({"put", "hello", "big world"});
   EXPECT_EQ(put.exit, 0) << put.err;
-  EXPECT_EQ(put.out, "OK: hello = big world\n");
+  EXPECT_EQ(put.out, "OK: hello has version " + Version("hello") + "\n");
 
   const RunResult get = Call({"get", "hello"});
   EXPECT_EQ(get.exit, 0) << get.err;
@@ -37,7 +54,8 @@ TEST_F(Client, PutsGetsAndDeletes) {
 
   const RunResult deleted = Call({"delete", "hello"});
   EXPECT_EQ(deleted.exit, 0) << deleted.err;
-  EXPECT_EQ(deleted.out, "OK: deleted hello\n");
+  EXPECT_EQ(deleted.out, "OK: hello is now absent\n");
+  EXPECT_EQ(Call({"delete", "hello"}).out, deleted.out);
 
   const RunResult missing = Call({"get", "hello"});
   EXPECT_EQ(missing.exit, 3);
@@ -95,7 +113,7 @@ TEST_F(Client, KeepAliveExitsAfterSuspensionThatOutlastsTheLease) {
 }
 
 TEST_F(Client, EncodesKeys) {
-  EXPECT_EQ(Call({"put", "a/b c?\u2603", "v"}).out, "OK: a/b c?\u2603 = v\n");
+  EXPECT_THAT(Call({"put", "a/b c?\u2603", "v"}).out, testing::StartsWith("OK: a/b c?\u2603 has version "));
   EXPECT_EQ(cluster_.Get(1, "a/b c?\u2603").Field("value"), "v");
 }
 
@@ -137,8 +155,8 @@ TEST_F(Client, FailedConditionIsExitStatusFour) {
   const RunResult json = Call({"delete", "k", "-if-version", "999", "-json"});
   EXPECT_EQ(json.exit, 4);
   EXPECT_THAT(json.err, HasSubstr("\"version\":" + bare + "}\n"));
-  EXPECT_EQ(Call({"put", "k", "2", "-if-version=" + bare}).out, "OK: k = 2\n");
-  EXPECT_EQ(Call({"put", "--", "-k", "-5"}).out, "OK: -k = -5\n");
+  EXPECT_THAT(Call({"put", "k", "2", "-if-version=" + bare}).out, testing::StartsWith("OK: k has version "));
+  EXPECT_THAT(Call({"put", "--", "-k", "-5"}).out, testing::StartsWith("OK: -k has version "));
 }
 
 TEST_F(Client, RefusedRetryHasAnUnknownOutcomeAndIsNotRepeated) {
@@ -222,7 +240,7 @@ TEST_F(Client, WatchesUntilItIsStopped) {
 TEST_F(Client, TriesNextEndpointWhenOneIsDown) {
   const std::string up = "127.0.0.1:" + std::to_string(cluster_.http_port(1));
   const std::string all = "127.0.0.1:" + std::to_string(FreePorts(1)[0]) + "," + up;
-  EXPECT_EQ(RunToEnd({ClientBinary(), all, "put", "k", "v"}).out, "OK: k = v\n");
+  EXPECT_THAT(RunToEnd({ClientBinary(), all, "put", "k", "v"}).out, testing::StartsWith("OK: k has version "));
   EXPECT_EQ(RunToEnd({ClientBinary(), all, "get", "k"}).out, "k = v\n");
   EXPECT_THAT(RunToEnd({ClientBinary(), all, "status"}).out, HasSubstr("id: node1\n"));
   EXPECT_THAT(RunToEnd({ClientBinary(), all, "status", "-json"}).out, HasSubstr(R"({"id":"node1",)"));

@@ -73,14 +73,14 @@ class MakeCluster : public ::testing::Test {
 
 TEST_F(MakeCluster, BannerComesLastAndNodesLogToFiles) {
   ASSERT_TRUE(Start(3)) << Output();
-  EXPECT_EQ(Client(3, {"put", "k", "v"}), "OK: k = v\n");
+  EXPECT_THAT(Client(3, {"put", "k", "v"}), testing::StartsWith("OK: k has version "));
   EXPECT_THAT(Output(), AllOf(HasSubstr("http://" + host_ + ":8001"), EndsWith(kEndOfBanner), Not(HasSubstr("INFO"))));
   EXPECT_THAT(ReadFile(data_ + "/node2.log"), HasSubstr("INFO node2 serving"));
 }
 
 TEST_F(MakeCluster, MoreNodesJoinAsVotersAndKeepTheData) {
   ASSERT_TRUE(Start(1)) << Output();
-  ASSERT_EQ(Client(1, {"put", "k", "v"}), "OK: k = v\n");
+  ASSERT_THAT(Client(1, {"put", "k", "v"}), testing::StartsWith("OK: k has version "));
   for (const int nodes : {3, 5, 5}) {
     Stop();
     ASSERT_TRUE(Start(nodes)) << Output();
@@ -108,7 +108,7 @@ TEST_F(MakeCluster, FewerNodesAreRefusedUntilTheOthersAreRemoved) {
 
 TEST_F(MakeCluster, AnotherHostMovesTheCluster) {
   ASSERT_TRUE(Start(3)) << Output();
-  ASSERT_EQ(Client(1, {"put", "k", "v"}), "OK: k = v\n");
+  ASSERT_THAT(Client(1, {"put", "k", "v"}), testing::StartsWith("OK: k has version "));
   Stop();
   host_ = OwnHost(2);
   ASSERT_TRUE(Start(4)) << Output();
@@ -139,7 +139,7 @@ TEST_F(MakeCluster, SecondClusterInTheSameDirectoryIsRefused) {
 
 TEST_F(MakeCluster, NodesOfDifferentClustersAreRefused) {
   ASSERT_TRUE(Start(3)) << Output();
-  ASSERT_EQ(Client(1, {"put", "k", "v"}), "OK: k = v\n");
+  ASSERT_THAT(Client(1, {"put", "k", "v"}), testing::StartsWith("OK: k has version "));
   Stop();
   const char* continue_alone = R"(echo yes | "$0" -recover "$1" -new-cluster)";
   ASSERT_EQ(RunToEnd({"/bin/sh", "-c", continue_alone, (RAFTLY_BIN_DIR "/raftly-server"), data_ + "/node1"}).exit, 0);
@@ -168,7 +168,7 @@ TEST_F(MakeCluster, NodeThatMissedTheFirstStartTakesPartInTheNext) {
   WriteFile(data_ + "/node3", "not a directory");
   ASSERT_TRUE(Start(3)) << Output();
   EXPECT_THAT(Output(), HasSubstr("node3 has exited with status 1"));
-  ASSERT_EQ(Client(1, {"put", "k", "v"}), "OK: k = v\n");
+  ASSERT_THAT(Client(1, {"put", "k", "v"}), testing::StartsWith("OK: k has version "));
   Stop();
   std::filesystem::remove(data_ + "/node3");
   ASSERT_TRUE(Start(3)) << Output();
@@ -188,7 +188,7 @@ TEST_F(MakeCluster, KilledNodeIsReportedAndHangUpStopsTheOthers) {
   const pid_t survivor = Pid(1);
   kill(Pid(2), SIGKILL);
   EXPECT_TRUE(Prints("node2.conf")) << Output();
-  EXPECT_EQ(Client(1, {"put", "k", "v"}), "OK: k = v\n");
+  EXPECT_THAT(Client(1, {"put", "k", "v"}), testing::StartsWith("OK: k has version "));
   Stop(SIGHUP);
   EXPECT_NE(kill(survivor, 0), 0);
 }

@@ -14,7 +14,8 @@ PROGRAMS = ("raftly-server", "raftly-client", "raftly-lab")
 COMPLETIONS = {
     "raftly-server -tls-c": {"-tls-ca", "-tls-cert"},
     "raftly-server -id ": set(),
-    "raftly-client ": {"verify"},
+    "raftly-client ve": {"verify"},
+    "raftly-client he": {"health", "help"},
     "raftly-client -deadline 5 localhost:8001 le": {"leader", "lease"},
     "raftly-client localhost:8001 member re": {"remove", "replace"},
     "raftly-client localhost:8001 put key value -if": {"-if-absent", "-if-version"},
@@ -49,6 +50,11 @@ class ManualsTest(unittest.TestCase):
             words = iter(re.sub(r"\\&|\\f[BR]", "", page).replace("\\-", "-").replace("\\e", "\\").split())
             help_text = re.sub(r"^(example:|usage:|exit status$)", "", run(program(name), "--help"), flags=re.M)
             self.assertEqual([word for word in help_text.split() if word not in words], [], name)
+
+    def test_no_heading_of_a_man_page_is_repeated(self):
+        for name in PROGRAMS:
+            headings = re.findall(r"^\.SH .*", gzip.decompress((MANUALS / f"{name}.1.gz").read_bytes()).decode(), re.M)
+            self.assertEqual(sorted(headings), sorted(set(headings)), name)
 
     def test_every_flag_of_the_server_has_an_entry_and_is_completed(self):
         flags = set(re.findall(r"^  (-[a-z-]+)", run(program("raftly-server"), "-h"), re.M))

@@ -78,14 +78,16 @@ bool DescribesService(const std::string& variable, const std::string& value) {
   return port != variable.npos && absl::ascii_isdigit(static_cast<unsigned char>(variable[port + strlen("_PORT_")]));
 }
 
-// Whether the project's own scripts or tests read this variable. The servers that they start inherit it.
+// Whether raftly-client, or the project's own scripts or tests, read this variable. The servers that they start inherit
+// it.
 bool BelongsToTools(const std::string& variable) {
   static const std::set<std::string> kVariables = {
       "RAFTLY_BASE",     "RAFTLY_BENCH_DIR",       "RAFTLY_BIN",  "RAFTLY_BIND",       "RAFTLY_BIN_DIR",
       "RAFTLY_CHROMIUM", "RAFTLY_DEFAULT_TIMINGS", "RAFTLY_DIST", "RAFTLY_PORTABLE",   "RAFTLY_REGENERATE",
       "RAFTLY_SEEDS",    "RAFTLY_SERVER",          "RAFTLY_SIM",  "RAFTLY_TEST_PORTS", "RAFTLY_VERSION",
       "RAFTLY_WERROR",   "RAFTLY_WITHOUT"};
-  return kVariables.contains(variable) || variable.starts_with("RAFTLY_FUZZ_") || variable.starts_with("RAFTLY_LOCK_");
+  return kVariables.contains(variable) || variable.starts_with("RAFTLY_FUZZ_") ||
+         variable.starts_with("RAFTLY_LOCK_") || variable.starts_with("RAFTLY_CLIENT_");
 }
 
 // Handles a variable that sets none of the flags `settings`. If its name resembles one of them, the operator probably

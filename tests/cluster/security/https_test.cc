@@ -63,7 +63,7 @@ TEST_F(HttpsCluster, ClientAndHealthCheckUseHttps) {
   StartAll();
   const std::string url = "https://localhost:" + std::to_string(cluster_.http_port(1));
   const std::string ca = files_.Path("ca.crt");
-  EXPECT_EQ(Client({"-ca", ca, url, "put", "k", "v"}).out, "OK: k = v\n");
+  EXPECT_THAT(Client({"-ca", ca, url, "put", "k", "v"}).out, testing::StartsWith("OK: k has version "));
   EXPECT_EQ(Client({"-ca", ca, url, "get", "k"}).out, "k = v\n");
   EXPECT_THAT(Client({"-ca", ca, url, "backup", files_.Path("b.snap")}).out, HasSubstr("OK: "));
   EXPECT_THAT(Client({url, "get", "k"}).err, HasSubstr("is not trusted"));

@@ -288,7 +288,8 @@ TEST_F(RolesTest, ClientReadsItsTokenFromAFile) {
   const TemporaryDirectory directory;
   WriteFile(directory.path() + "/token", tokens_.Of("write") + "\n");
   const std::vector<std::string> with = {ClientBinary(), "-token-file", directory.path() + "/token", address};
-  EXPECT_EQ(RunToEnd(with + std::vector<std::string>{"put", "k", "v"}).out, "OK: k = v\n");
+  EXPECT_THAT(RunToEnd(with + std::vector<std::string>{"put", "k", "v"}).out,
+              testing::StartsWith("OK: k has version "));
   EXPECT_THAT(RunToEnd(with + std::vector<std::string>{"get", "k"}).err, HasSubstr("the role read is needed"));
   EXPECT_THAT(RunToEnd({ClientBinary(), address, "get", "k"}).err, HasSubstr("401"));
   EXPECT_EQ(RunToEnd({ClientBinary(), address, "get", "k"}).exit, 6);

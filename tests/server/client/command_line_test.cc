@@ -48,6 +48,41 @@ TEST(CommandLine, ParsesServerAddresses) {
   EXPECT_THAT(Error(":2 status -ca f"), HasSubstr("https://"));
 }
 
+absl::StatusOr<ClientCommand> ParsedWith(const std::map<std::string, std::string>& variables, const std::string& line) {
+  return ParseClientCommand(
+      Words(line), [&](const char* name) { return variables.contains(name) ? variables.at(name).c_str() : nullptr; });
+}
+
+TEST(CommandLine, VariablesApplyOnlyWithoutAnAddress) {
+  const std::map<std::string, std::string> variables = {
+      {"RAFTLY_CLIENT_ADDR", "https://a,https://b"}, {"RAFTLY_CLIENT_CA", "ca"}, {"RAFTLY_CLIENT_TOKEN_FILE", "token"}};
+  ClientCommand expected = {.endpoints = {"https://a", "https://b"}, .ca_certificates = "ca", .token_file = "token"};
+  EXPECT_EQ(*ParsedWith(variables, "status"), expected);
+  expected.token_file = "mine";
+  EXPECT_EQ(*ParsedWith(variables, "status -token-file mine"), expected);
+  EXPECT_EQ(*ParsedWith(variables, ":8001 status"), At8001(Verb::kStatus));
+  EXPECT_EQ(ParsedWith({}, "get status")->endpoints, std::vector<std::string>{"localhost:8001"});
+}
+
+TEST(CommandLine, WrongAddressNeverSelectsTheDefault) {
+  EXPECT_FALSE(ParseClientCommand({"", "delete", "k"}).ok());
+  EXPECT_THAT(Error("localhost status"), HasSubstr("address \"localhost\""));
+  EXPECT_THAT(Error("gte k"), HasSubstr("unknown command \"gte\""));
+  EXPECT_THAT(Error("members list"), HasSubstr("did you mean member?"));
+  EXPECT_FALSE(ParsedWith({{"RAFTLY_CLIENT_ADDR", ""}}, "status").ok());
+  EXPECT_THAT(std::string(ParsedWith({{"RAFTLY_CLIENT_ADDR", "far:1"}, {"RAFTLY_CLIENT_TOKEN_FILE", "f"}}, "status")
+                              .status()
+                              .message()),
+              HasSubstr("-allow-plaintext-token"));
+}
+
+TEST(CommandLine, EveryCommandHasItsOwnHelp) {
+  for (const char* command : {"put", "get", "delete", "add", "append", "list", "watch", "txn", "import", "lock",
+                              "lease", "status", "health", "backup", "verify", "member", "member list", "leader"})
+    EXPECT_THAT(ClientUsage(command).value_or(""), HasSubstr("\n  " + std::string(command) + " "));
+  EXPECT_THAT(*ClientUsage("lease"), testing::Not(HasSubstr("leader")));
+}
+
 TEST(CommandLine, ParsesBasicCommands) {
   EXPECT_EQ(Parsed(":8001 put k v"), At8001(Verb::kPut, "k", "v"));
   EXPECT_EQ(Parsed({":8001", "put", "k", ""}), At8001(Verb::kPut, "k", ""));
