@@ -2,8 +2,9 @@
 if(NOT TARGET raftly_node)
   return()
 endif()
-add_library(raftly_logging STATIC logging/log.cc logging/log_rate_limiter.cc logging/log_writer.cc)
-target_link_libraries(raftly_logging PUBLIC raftly_base PRIVATE raftly_json absl::str_format absl::strings Threads::Threads)
+add_library(raftly_logging STATIC logging/log.cc logging/log_format.cc logging/log_rate_limiter.cc
+                                  logging/log_writer.cc)
+target_link_libraries(raftly_logging PUBLIC raftly_base PRIVATE raftly_core raftly_json absl::str_format absl::strings Threads::Threads)
 
 if(NOT TARGET raftly_grpc)
   return()

@@ -67,8 +67,9 @@ void FileWatch::Read(Watched& watched) const {
   if (!changed.ok() && (watched.read != before || watched.error != previous_error)) {
     log_.Warn("cannot use changed files: keeping the previous contents",
               {{"what", watched.files.description}, {"reason", watched.error}});
-  } else if (changed.ok() && *changed) {
-    log_.Info("files reloaded", {{"what", watched.files.description}});
+  } else if (changed.ok() && (*changed || !previous_error.empty())) {
+    log_.Write(previous_error.empty() ? LogLevel::kInfo : LogLevel::kWarn, "files reloaded",
+               {{"what", watched.files.description}});
   }
   const auto unusable = std::ranges::find_if(watched_, [](const Watched& one) { return !one.error.empty(); });
   on_error_(unusable == watched_.end() ? "" : unusable->error);

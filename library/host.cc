@@ -48,7 +48,7 @@ std::map<NodeId, Member> MembersOf(const NodeOptions& options) {
 }
 
 void LogListening(const Logger& log, const char* callers, const Address& wanted, const std::vector<Address>& bound) {
-  for (const Address& address : bound) log.Info("listening", {{"for", callers}, {"address", ToString(address)}});
+  for (const Address& address : bound) log.Debug("listening", {{"for", callers}, {"address", ToString(address)}});
   if (IsLoopback(wanted.host) || !std::all_of(bound.begin(), bound.end(), StaysOnThisMachine)) return;
   log.Warn("the name leads to loopback, so other machines cannot connect: listen on :PORT, or correct /etc/hosts",
            {{"for", callers}, {"name", wanted.host}, {"address", ToString(bound.front())}});
@@ -121,7 +121,7 @@ NodeHost::NodeHost(const NodeOptions& options, const Logger& log, std::shared_pt
     LogListening(log, "peers", wanted, bound);
   };
   config.acceptor.on_error_changed = [&log](const std::string& error) {
-    if (error.empty()) return log.Info("peers can connect to this node again");
+    if (error.empty()) return log.Error("peers can connect to this node again");
     log.Error("peers cannot connect to this node", {{"reason", error}});
   };
   config.on_identity_mismatch = [this, report = std::move(on_identity_mismatch)](const NodeId& node,

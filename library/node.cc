@@ -266,7 +266,7 @@ class RunningNode final : public Node, private NodeObserver {
 
 RunningNode::RunningNode(NodeOptions options, StateMachine& machine, std::unique_ptr<PeerCertificates> certificates)
     : options_(std::move(options)),
-      log_(options_.id, options_.log_level, /*fd=*/2, LogSink()),
+      log_(options_.id, options_.log_level, LogFormat::kText, /*fd=*/2, LogSink()),
       leadership_([this](Term term, std::stop_token lost) { Lead(term, std::move(lost)); },
                   [this](std::stop_source source) {
                     losses_.Post([source = std::move(source)]() mutable { source.request_stop(); });
@@ -298,11 +298,14 @@ absl::Status RunningNode::Open() {
   raft_ = std::make_unique<RaftNode>(MakeNodeConfig(options_), host_.EnvironmentWith(host_.transport()), *machine_,
                                      &observers_);
   if (options_.join) {
-    const auto warn = [this](const NodeId& asked, const std::string& reason) {
+    Joiner::Config config{options_.id, options_.directory, options_.members};
+    config.on_refusal = [this](const NodeId& asked, const std::string& reason) {
       log_.Warn("not a member of the cluster yet: retrying to join", {{"cluster", asked}, {"reason", reason}});
     };
-    joiner_ = std::make_unique<Joiner>(Joiner::Config{options_.id, options_.directory, options_.members, warn}, *raft_,
-                                       host_.EnvironmentWith(host_.transport()));
+    config.on_joined = [this](bool was_refused) {
+      log_.Write(was_refused ? LogLevel::kWarn : LogLevel::kInfo, "this node is a member of the cluster");
+    };
+    joiner_ = std::make_unique<Joiner>(std::move(config), *raft_, host_.EnvironmentWith(host_.transport()));
   }
   if (absl::Status status = raft_->Start(); !status.ok()) return status;
   started_ = true;
@@ -323,7 +326,9 @@ RunningNode::~RunningNode() {
   if (started_) HandOver();
   requests_.Close(absl::UnavailableError("the node has stopped"));
   // The timer is dropped when the loop stops.
-  loop().PostAt(loop().Now() + kSlowStop, [this] {
+  std::atomic<bool> was_slow = false;
+  loop().PostAt(loop().Now() + kSlowStop, [this, &was_slow] {
+    was_slow = true;
     log_.Warn("the node is slow to stop: it waits for on_leading, the state machine or the disk");
   });
   losses_.Stop();
@@ -331,6 +336,7 @@ RunningNode::~RunningNode() {
   backups_.Stop();
   if (started_) raft_->Stop();
   host_.threads().Stop();
+  if (was_slow) log_.Warn("the node has stopped");
   callbacks_.Stop();
 }
 

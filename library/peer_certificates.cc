@@ -46,14 +46,17 @@ void PeerCertificates::WarnOfExpiry(const Logger& log) {
   constexpr int64_t kRepeatAfterMs = 60 * 60 * 1000;
   const int64_t now_ms = WallClockMs();
   if (now_ms < next_warning_ms_) return;
+  const bool had_warned = std::exchange(expires_soon_, false);
   for (const CertificateInfo& one : chain_) {
     if (!ExpiresSoon(one.until_ms - one.from_ms, one.until_ms - now_ms)) continue;
+    expires_soon_ = true;
     next_warning_ms_ = now_ms + kRepeatAfterMs;
     log.Warn("a certificate expires soon or has expired: renew it, or new connections to peers fail",
              {{"file", (one.is_trusted ? files_.ca_certificates : files_.certificate).path},
               {"subject", one.subject},
               {"seconds_left", absl::StrCat((one.until_ms - now_ms) / 1000)}});
   }
+  if (had_warned && !expires_soon_) log.Warn("certificate renewed: none expires soon");
 }
 
 }  // namespace raftly

@@ -44,6 +44,7 @@ class PeerCertificates {
   std::vector<CertificateInfo> chain_;
   std::shared_ptr<PeerCredentials> credentials_;
   std::atomic<int64_t> expires_at_ms_ = 0;
+  bool expires_soon_ = false;
   int64_t next_warning_ms_ = 0;
 };
 

@@ -3,7 +3,7 @@
 //
 //   LogRateLimiter limit(std::chrono::minutes(1));
 //   const auto suppressed_count = limit.Allow("from node2", now);
-//   if (suppressed_count) log.Warn("…", {{"not_logged", std::to_string(*suppressed_count)}});
+//   if (suppressed_count) log.Warn("…", WithSuppressedCount(fields, *suppressed_count));
 #pragma once
 
 #include <chrono>
@@ -12,6 +12,7 @@
 #include <optional>
 #include <string>
 
+#include "library/logging/log_format.h"
 #include "raftly/time.h"
 
 namespace raftly {
@@ -35,5 +36,11 @@ class LogRateLimiter {
   const Duration every_;
   std::map<std::string, Kind> kinds_;
 };
+
+// Adds the field not_logged, unless `count` is 0.
+inline LogFields WithSuppressedCount(LogFields fields, uint64_t count) {
+  if (count > 0) fields.emplace_back("not_logged", std::to_string(count));
+  return fields;
+}
 
 }  // namespace raftly

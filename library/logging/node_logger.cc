@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <chrono>
 #include <string>
+#include <utility>
 #include <variant>
 #include <vector>
 
-#include <utility>
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
@@ -16,13 +16,9 @@
 namespace raftly {
 namespace {
 
-// Initial interval between log lines about elections. The interval grows while there is no leader.
+// The first and the longest interval between log lines about elections. It grows while there is no leader.
 constexpr Duration kMinElectionLogInterval = std::chrono::seconds(1);
-// Maximum interval between log lines about elections while there is no leader.
 constexpr Duration kMaxElectionLogInterval = std::chrono::minutes(1);
-// A peer is silent if it has not answered its leader for this many election timeouts, and at least for kMinSilence.
-constexpr int kSilentElectionTimeouts = 3;
-constexpr Duration kMinSilence = std::chrono::seconds(1);
 // More changes of leadership than an operator can cause by hand.
 constexpr int kMaxLeadershipLinesPerMinute = 60;
 
@@ -37,16 +33,23 @@ std::string InMilliseconds(Duration duration) {
   return absl::StrFormat("%.1f", std::chrono::duration<double, std::milli>(duration).count());
 }
 
+// A silent peer or a missing leader is worth a warning after this time.
+Duration SilenceLimit(const Timings& timings) {
+  return std::max<Duration>(std::chrono::seconds(1), 3 * timings.election_timeout);
+}
+
+LogField RoleField(Role role) { return {"role", std::string(ToString(role))}; }
+
 const char* ReasonOf(ElectionReason reason) {
   switch (reason) {
     case ElectionReason::kTimeout:
-      return "no contact with a leader";
+      return "election timeout";
     case ElectionReason::kPreVoteWon:
       return "pre-vote won";
     case ElectionReason::kLeadershipTransfer:
       return "leadership transfer";
     case ElectionReason::kLeaderFailureSuspected:
-      return "the leader's process seems to have stopped";
+      return "it seems to have stopped";
   }
   return "";
 }
@@ -68,14 +71,16 @@ void NodeLogger::OnRecovered(const Wal::OpenResult& opened, Duration took) {
         {{"offset", std::to_string(opened.torn_tail->offset)}, {"bytes", std::to_string(opened.torn_tail->bytes)}});
   }
   const LogPosition last = opened.entries.empty() ? opened.base : opened.entries.back().position();
-  log_.Info("recovered", {{"entries", std::to_string(opened.entries.size())},
-                          {"last_index", Number(last.index)},
-                          {"last_term", Number(last.term)},
-                          {"term", Number(opened.hard_state.term)},
-                          {"voted_for", OrNone(opened.hard_state.voted_for)},
-                          {"may_vote", opened.hard_state.may_vote ? "true" : "false"},
-                          {"took_ms", InMilliseconds(took)}});
+  log_.Write(last.index ? LogLevel::kInfo : LogLevel::kDebug, "recovered",
+             {{"entries", std::to_string(opened.entries.size())},
+              {"last_index", Number(last.index)},
+              {"last_term", Number(last.term)},
+              {"term", Number(opened.hard_state.term)},
+              {"voted_for", OrNone(opened.hard_state.voted_for)},
+              {"may_vote", opened.hard_state.may_vote ? "true" : "false"},
+              {"took_ms", InMilliseconds(took)}});
   if (!last.index && !opened.hard_state.may_vote && !advice_.joins) {
+    no_vote_level_ = LogLevel::kWarn;
     log_.Warn(
         "this empty node waits to be added to a cluster, as after an earlier start with join: start it with join "
         "again, or empty its data directory to let it start a new cluster");
@@ -99,7 +104,7 @@ void NodeLogger::On(const RepairEvent& event) {
       return log_.Info("repair has restored all missing entries",
                        {{"entries", std::to_string(event.entries)}, {"from", OrNone(event.peer)}});
     case RepairEvent::Phase::kDone:
-      return log_.Info("repair completed: this node takes part in the cluster again");
+      return log_.Warn("repair completed: this node takes part in the cluster again");
   }
 }
 
@@ -107,17 +112,38 @@ void NodeLogger::OnStep(Time now, const RaftCore& core) {
   now_ = now;
   // The time in which this node was frozen is not the silence of its peers.
   if (now > std::exchange(last_step_, now) + 2 * core.timings().election_timeout) awake_since_ = now;
+  if (!leaderless_since_) leaderless_since_ = now;
+  WatchLeader(core);
+  WatchPeers(core);
+}
+
+void NodeLogger::WatchLeader(const RaftCore& core) {
+  if (leader_damper_.Settle(now_) && !leader_.empty())
+    log_.Warn("this node has a stable leader again", {{"leader", leader_}, {"term", Number(core.term())}});
+  // A node that is not a member has warnings of its own.
+  if (core.removed() || !core.configuration().IsMember(core.self())) return;
+  if (!core.leader().empty() || leader_damper_.flapping()) return;
+  if (now_ < std::max(*leaderless_since_, awake_since_) + SilenceLimit(core.timings())) return;
+  if (!std::exchange(warned_of_no_leader_, true)) log_.Warn("no leader: waiting for a majority of the voters");
+}
+
+void NodeLogger::WatchPeers(const RaftCore& core) {
+  std::erase_if(links_, [&](const auto& one) {
+    const auto& [peer, link] = one;
+    if (core.progress().contains(peer)) return false;
+    if (!link.failure.empty() || link.damper.flapping()) {
+      log_.Warn(
+          "peer no longer monitored",
+          {{"peer", peer}, {"reason", core.role() == Role::kLeader ? "it was removed" : "this node stepped down"}});
+    }
+    return true;
+  });
   for (const auto& [peer, progress] : core.progress()) WatchPeer(peer, progress, core.timings());
-  for (auto& [peer, link] : links_) {
-    if (link.damper.Settle(now)) LogReachability(peer, link.failure);
-  }
-  if (!leader_damper_.Settle(now)) return;
-  if (core.leader().empty()) return log_.Warn("this node has had no leader for 10 s", {{"term", Number(core.term())}});
-  log_.Info("leader has stopped changing", {{"leader", core.leader()}, {"term", Number(core.term())}});
 }
 
 void NodeLogger::WatchPeer(const NodeId& peer, const Progress& progress, const Timings& timings) {
   Link& link = links_[peer];
+  if (link.damper.Settle(now_)) LogReachability(peer, link.failure);
   // A new term and new timings also advance last_contact(), so it alone proves no reply.
   const bool has_answered = std::exchange(link.answered, progress.confirmed()) < progress.confirmed();
   if (has_answered && !link.failure.empty() && progress.last_contact() > link.failed_at) {
@@ -126,7 +152,7 @@ void NodeLogger::WatchPeer(const NodeId& peer, const Progress& progress, const T
   }
   // A peer that rejects this node is not silent, and has a log line of its own.
   if (!link.failure.empty() || progress.state() == Progress::State::kRejected) return;
-  const Duration limit = std::max(kMinSilence, kSilentElectionTimeouts * timings.election_timeout);
+  const Duration limit = SilenceLimit(timings);
   if (now_ >= std::max(progress.last_contact(), awake_since_) + limit)
     SetReachability(peer, absl::StrCat("no reply for ", limit / std::chrono::milliseconds(1), " ms"));
 }
@@ -143,36 +169,49 @@ void NodeLogger::SetReachability(const NodeId& peer, std::string failure) {
 }
 
 void NodeLogger::LogReachability(const NodeId& peer, const std::string& failure) const {
-  if (failure.empty()) return log_.Info("peer reachable again", {{"peer", peer}});
+  if (failure.empty()) return log_.Warn("peer reachable again", {{"peer", peer}});
   log_.Warn("peer unreachable", {{"peer", peer}, {"reason", failure}});
 }
 
 void NodeLogger::On(const CallFailed& event) {
-  if (IsPeerRejected(event.why)) return RejectedBy(event.peer, std::string(event.why.message()));
+  if (IsPeerRejected(event.why)) {
+    return WarnRarely("peer rejected this node", "by " + event.peer,
+                      {{"peer", event.peer}, {"reason", std::string(event.why.message())}});
+  }
   // A timeout is news from seconds ago, and the peer may have answered since. WatchPeer notices silence sooner.
-  if (absl::IsDeadlineExceeded(event.why)) return;
-  // Entries have a connection of their own, which may still be the old one. If the peer is really gone again, the
-  // next heartbeats fail too.
-  if (now_ < links_[event.peer].reconnects_until) return;
-  SetReachability(event.peer, event.why.message().empty() ? event.why.ToString() : std::string(event.why.message()));
+  // A call is cancelled if this node or the peer shuts down.
+  if (absl::IsDeadlineExceeded(event.why) || absl::IsCancelled(event.why)) return;
+  std::string reason = event.why.message().empty() ? event.why.ToString() : std::string(event.why.message());
+  if (const auto link = links_.find(event.peer); link != links_.end()) {
+    // Entries have a connection of their own, which may still be the old one. If the peer is really gone again, the
+    // next heartbeats fail too.
+    if (now_ >= link->second.reconnects_until) SetReachability(event.peer, std::move(reason));
+    return;
+  }
+  // Only a leader would see the peer return, so other nodes log an event. They leave out the calls of an election that
+  // has a winner soon, because the winner reports the same peers.
+  if (event.peer == leader_ || warned_of_no_leader_ || (leader_.empty() && leader_damper_.flapping()))
+    WarnRarely("call to a peer failed", "call to " + event.peer, {{"peer", event.peer}, {"reason", reason}});
+}
+
+void NodeLogger::WarnRarely(std::string_view message, const std::string& kind, LogFields fields) {
+  if (const auto suppressed_count = rejections_.Allow(kind, now_))
+    log_.Write(LogLevel::kWarn, message, WithSuppressedCount(std::move(fields), *suppressed_count));
 }
 
 void NodeLogger::On(const RequestMisdirected& event) {
-  const auto suppressed_count = rejections_.Allow(absl::StrCat("misdirected ", event.from), now_);
-  if (!suppressed_count) return;
-  log_.Warn("misdirected message rejected: it was meant for another node or cluster",
-            {{"peer", OrNone(event.from)}, {"reason", event.why}, {"not_logged", std::to_string(*suppressed_count)}});
+  WarnRarely("misdirected message rejected: it was meant for another node or cluster", "misdirected " + event.from,
+             {{"peer", OrNone(event.from)}, {"reason", event.why}});
 }
 
 void NodeLogger::OnPeerIdentityMismatch(const NodeId& claimed, const std::string& why, Time now) {
-  const auto suppressed_count = rejections_.Allow(absl::StrCat("identity ", claimed), now);
-  if (!suppressed_count) return;
-  log_.Warn("unauthenticated message rejected: the sender's certificate names another node",
-            {{"peer", OrNone(claimed)}, {"reason", why}, {"not_logged", std::to_string(*suppressed_count)}});
+  now_ = now;
+  WarnRarely("unauthenticated message rejected: the sender's certificate names another node", "identity " + claimed,
+             {{"peer", OrNone(claimed)}, {"reason", why}});
 }
 
 void NodeLogger::On(const ClusterIdLearned& event) {
-  log_.Info("cluster id learned", {{"cluster_id", event.cluster_id}, {"incarnation", event.incarnation}});
+  log_.Debug("cluster id learned", {{"cluster_id", event.cluster_id}, {"incarnation", event.incarnation}});
 }
 
 void NodeLogger::On(const IdentityRebuilt& event) {
@@ -180,12 +219,12 @@ void NodeLogger::On(const IdentityRebuilt& event) {
 }
 
 void NodeLogger::On(const OldCopyFound& event) {
+  no_vote_level_ = std::max(no_vote_level_, LogLevel::kWarn);
   log_.Warn("data directory is an old copy: this node does not vote until the leader has admitted it again",
             {{"reason", event.evidence}});
 }
 
 void NodeLogger::OnMembersChanged(const Members& members) {
-  std::erase_if(links_, [&](const auto& link) { return !members.nodes.contains(link.first); });
   if (!members_) logged_configuration_ = members.configuration;
   if (!std::exchange(members_, members) && !members.nodes.empty()) WarnOfIgnoredSettings();
 }
@@ -224,15 +263,17 @@ LogField NodeLogger::HowToReplace(const NodeId& node) const {
 void NodeLogger::On(const DirectoryLost& event) {
   if (!rejections_.Allow("directory of " + event.node, now_)) return;
   if (event.node != advice_.self) {
-    return log_.Warn("peer runs on another data directory: if the right one is lost, replace the peer as a member",
+    return log_.Warn("peer answered from another data directory: if the right one is lost, replace the peer",
                      {{"peer", event.node}, HowToReplace(event.node)});
   }
+  no_vote_level_ = LogLevel::kError;
   log_.Error("this node has lost its data directory, and does not vote until a leader replaces it as a member",
              {HowToReplace(event.node), {"see", "docs/operations/recovery.md#a-lost-data-directory"}});
 }
 
 void NodeLogger::On(const BootstrapBlocked& event) {
   if (!rejections_.Allow("bootstrap blocked", now_)) return;
+  warned_of_no_leader_ = true;
   log_.Warn(
       "bootstrap is blocked: this node is empty, and a cluster exists already; to join it, add or replace this node as "
       "a member there; if it is gone for good, restart this node",
@@ -252,16 +293,13 @@ void NodeLogger::On(const ApplyLags& event) {
 }
 
 void NodeLogger::On(const Overloaded& event) {
-  const auto suppressed_count = rejections_.Allow("overload", now_);
-  if (!suppressed_count) return;
-  log_.Warn("state machine is overloaded: refusing proposals that would wait too long",
-            {{"waiting_entries", std::to_string(event.waiting_entries)},
-             {"us_per_entry", std::to_string(event.entry_time / std::chrono::microseconds(1))},
-             {"not_logged", std::to_string(*suppressed_count)}});
+  WarnRarely("proposal refused: the state machine is overloaded", "overload",
+             {{"waiting_entries", std::to_string(event.waiting_entries)},
+              {"us_per_entry", std::to_string(event.entry_time / std::chrono::microseconds(1))}});
 }
 
 void NodeLogger::On(const ApplyResumed& event) {
-  log_.Info("state machine applies entries again", {{"applied_index", Number(event.applied)}});
+  log_.Warn("state machine applies entries again", {{"applied_index", Number(event.applied)}});
 }
 
 void NodeLogger::On(const FatalError& event) {
@@ -282,72 +320,64 @@ void NodeLogger::On(const FatalError& event) {
              {{"reason", event.why.ToString()}});
 }
 
-// Whether to omit the log line about this election. While there is no leader, the first election is logged, and later
-// ones at growing intervals.
-bool NodeLogger::ShouldSuppress(const ElectionStarted& event) {
-  if (event.reason == ElectionReason::kPreVoteWon) return search_.suppressed;
-  const bool first = search_.campaigns++ == 0;
-  if (first)
-    search_ = {.campaigns = 1,
-               .last_leader = event.last_leader,
-               .since = now_,
-               .next_line = now_ + kMinElectionLogInterval,
-               .interval = kMinElectionLogInterval};
-  search_.suppressed = !first && now_ < search_.next_line;
-  if (!first && !search_.suppressed) {
-    search_.interval = std::min(2 * search_.interval, kMaxElectionLogInterval);
-    search_.next_line = now_ + search_.interval;
-  }
-  return search_.suppressed;
-}
-
 void NodeLogger::LogEvent(const ElectionStarted& event) {
-  election_reason_ = event.reason;
-  if (ShouldSuppress(event) || leader_damper_.flapping()) return;
   const bool pre_vote = event.role == Role::kPreCandidate;
-  const char* reason = ReasonOf(event.reason);
-  log_.Info(pre_vote ? "pre-vote started" : "election started",
-            {{"term", Number(event.term)},
-             {"reason", reason},
-             {"last_leader", OrNone(search_.last_leader)},
-             {"campaigns", std::to_string(search_.campaigns)},
-             {"searching_ms", InMilliseconds(now_ - search_.since)}});
-}
-
-// The logs of all nodes together name every leader, even while elections are not logged.
-bool NodeLogger::ShouldSuppress(const RoleChanged& event) {
-  if (event.from != Role::kLeader && event.to != Role::kLeader) {
-    const bool ends_logged_campaign = event.to == Role::kFollower && logged_role_ != Role::kFollower;
-    return (!ends_logged_campaign && search_.suppressed) || leader_damper_.flapping();
+  if (event.reason != ElectionReason::kPreVoteWon) {
+    LoseLeader({{"reason", ReasonOf(event.reason)}});
+    log_.Debug("campaign started", {{"term", Number(event.term)},
+                                    {"pre_vote", pre_vote ? "true" : "false"},
+                                    {"campaigns", std::to_string(++search_.campaigns)},
+                                    {"searching_ms", InMilliseconds(now_ - leaderless_since_.value_or(now_))}});
   }
-  if (!leader_damper_.flapping()) return false;
-  if (now_ >= leadership_lines_.until) leadership_lines_ = {.until = now_ + std::chrono::minutes(1)};
-  return ++leadership_lines_.lines > kMaxLeadershipLinesPerMinute;
+  // While there is no leader, the first election is logged, and later ones at growing intervals.
+  if (pre_vote || leader_damper_.flapping() || now_ < search_.next_line) return;
+  search_.interval = std::clamp(2 * search_.interval, kMinElectionLogInterval, kMaxElectionLogInterval);
+  search_.next_line = now_ + search_.interval;
+  log_.Info("election started", {RoleField(event.role), {"term", Number(event.term)}});
 }
 
 void NodeLogger::LogEvent(const RoleChanged& event) {
-  if (ShouldSuppress(event)) return;
-  logged_role_ = event.to;
-  // The core reacts to a crash of the leader by cutting its timeout short.
-  const bool is_early =
-      event.reason == RoleReason::kElectionTimeout && election_reason_ == ElectionReason::kLeaderFailureSuspected;
-  log_.Info("role changed", {{"from", std::string(ToString(event.from))},
-                             {"to", std::string(ToString(event.to))},
-                             {"term", Number(event.term)},
-                             {"reason", std::string(is_early ? ReasonOf(election_reason_) : ToString(event.reason))}});
+  const LogFields fields = {
+      RoleField(event.to), {"term", Number(event.term)}, {"reason", std::string(ToString(event.reason))}};
+  if (event.from == Role::kLeader && MayLogOwnLeadership()) return log_.Info("stepped down", fields);
+  log_.Debug("role changed", fields);
+}
+
+// The logs of all nodes together name every leader, even while elections are not logged.
+bool NodeLogger::MayLogOwnLeadership() {
+  if (!leader_damper_.flapping()) return true;
+  if (now_ >= leadership_lines_.until) leadership_lines_ = {.until = now_ + std::chrono::minutes(1)};
+  return ++leadership_lines_.lines <= kMaxLeadershipLinesPerMinute;
 }
 
 void NodeLogger::LogEvent(const LeaderChanged& event) {
-  if (!event.leader.empty()) search_ = {};
-  if (leader_damper_.OnChange(now_))
-    log_.Warn("the leader keeps changing: until that stops, this node logs only when it gains or loses leadership",
-              {{"term", Number(event.term)}});
-  if (!leader_damper_.flapping())
-    log_.Info("leader changed", {{"leader", OrNone(event.leader)}, {"term", Number(event.term)}});
-  if (event.leader.empty() || event.leader == advice_.self) return;
-  SetReachability(event.leader, {});
-  // A follower does not call the other followers, so it would not see them return.
-  std::erase_if(links_, [&](const auto& link) { return link.first != event.leader; });
+  LoseLeader({});
+  if (event.leader.empty()) return;
+  leader_ = event.leader;
+  search_ = {};
+  CountLeaderChange();
+  const bool retracts = std::exchange(warned_of_no_leader_, false);
+  const LogLevel level = retracts ? LogLevel::kWarn : LogLevel::kInfo;
+  const LogField term("term", Number(event.term));
+  if (leader_ == advice_.self) {
+    if (retracts || MayLogOwnLeadership()) log_.Write(level, "election won", {RoleField(Role::kLeader), term});
+  } else if (retracts || !leader_damper_.flapping()) {
+    log_.Write(level, "leader found", {RoleField(Role::kFollower), {"leader", leader_}, term});
+  }
+}
+
+void NodeLogger::LoseLeader(LogFields fields) {
+  const NodeId lost = std::exchange(leader_, {});
+  if (lost.empty()) return;
+  leaderless_since_ = now_;
+  CountLeaderChange();
+  fields.insert(fields.begin(), {"leader", lost});
+  if (lost != advice_.self && !leader_damper_.flapping()) log_.Info("leader lost", fields);
+}
+
+void NodeLogger::CountLeaderChange() {
+  if (!leader_damper_.OnChange(now_)) return;
+  log_.Warn("this node keeps losing its leader: until that stops, it logs only when it gains or loses leadership");
 }
 
 void NodeLogger::LogEvent(const VoteCast& event) {
@@ -366,8 +396,9 @@ void NodeLogger::LogEvent(const PeerLostLog& event) {
 }
 
 void NodeLogger::LogEvent(const VotingRightGranted& event) {
-  log_.Info("this node may vote: the cluster configuration names its data directory",
-            {{"commit_index", Number(event.commit)}});
+  log_.Write(std::exchange(no_vote_level_, LogLevel::kInfo),
+             "this node may vote: the cluster configuration names its data directory",
+             {{"commit_index", Number(event.commit)}});
 }
 
 void NodeLogger::LogEvent(const RemovalLearned& event) {
@@ -376,12 +407,9 @@ void NodeLogger::LogEvent(const RemovalLearned& event) {
 }
 
 void NodeLogger::LogEvent(const MessageRejected& event) {
-  const auto suppressed_count = rejections_.Allow(absl::StrCat("from ", event.from, static_cast<int>(event.why)), now_);
-  if (!suppressed_count) return;
-  log_.Warn("invalid message rejected", {{"peer", OrNone(event.from)},
-                                         {"term", Number(event.term)},
-                                         {"reason", std::string(ToString(event.why))},
-                                         {"not_logged", std::to_string(*suppressed_count)}});
+  WarnRarely(
+      "invalid message rejected", absl::StrCat("from ", event.from, static_cast<int>(event.why)),
+      {{"peer", OrNone(event.from)}, {"term", Number(event.term)}, {"reason", std::string(ToString(event.why))}});
 }
 
 // Rejected pre-votes are frequent and harmless, so they are only logged at level debug.
@@ -390,12 +418,17 @@ void NodeLogger::LogEvent(const VoteRejected& event) {
   const auto suppressed_count = votes_.Allow(
       absl::StrCat(event.pre_vote ? "pre-vote " : "vote ", event.candidate, static_cast<int>(event.why)), now_);
   if (!suppressed_count) return;
-  const LogFields fields = {
-      {"candidate", OrNone(event.candidate)},           {"term", Number(event.term)},
-      {"reason", std::string(ToString(event.why))},     {"their_last_index", Number(event.theirs.index)},
-      {"their_last_term", Number(event.theirs.term)},   {"our_last_index", Number(event.ours.index)},
-      {"our_last_term", Number(event.ours.term)},       {"voted_for", OrNone(event.voted_for)},
-      {"not_logged", std::to_string(*suppressed_count)}};
+  LogFields fields = {{"candidate", OrNone(event.candidate)},
+                      {"term", Number(event.term)},
+                      {"reason", std::string(ToString(event.why))}};
+  if (event.why == VoteRejection::kVotedForOther) fields.emplace_back("voted_for", event.voted_for);
+  if (event.why == VoteRejection::kLogBehind) {
+    fields.insert(fields.end(), {{"their_last_index", Number(event.theirs.index)},
+                                 {"their_last_term", Number(event.theirs.term)},
+                                 {"our_last_index", Number(event.ours.index)},
+                                 {"our_last_term", Number(event.ours.term)}});
+  }
+  fields = WithSuppressedCount(std::move(fields), *suppressed_count);
   event.pre_vote ? log_.Debug("pre-vote rejected", fields) : log_.Info("vote rejected", fields);
 }
 
@@ -430,9 +463,9 @@ void NodeLogger::LogEvent(const LeadershipTransferEvent& event) {
     case Phase::kBegun:
       return log_.Info("leadership transfer started", fields);
     case Phase::kTimeoutNowSent:
-      return log_.Info("leadership transfer: the target was told to start an election", fields);
+      return log_.Debug("leadership transfer: the target was told to start an election", fields);
     case Phase::kDone:
-      return log_.Info("leadership transferred to another node", fields);
+      return log_.Debug("leadership transferred to another node", fields);
     case Phase::kLate:
       return log_.Warn("leadership transfer timed out", fields);
     case Phase::kRejected:
@@ -477,11 +510,18 @@ void NodeLogger::On(const SnapshotDamaged& event) {
 void NodeLogger::On(const Corruption& corruption) {
   if (corruption.place == Corruption::Place::kMetadata)
     return log_.Warn("file is lost or corrupt: writing it again", {{"reason", std::string(corruption.why.message())}});
+  if (corruption.place == Corruption::Place::kState) state_is_corrupt_ = true;
   log_.Error(corruption.place == Corruption::Place::kState
                  ? "state in memory is corrupt: this node serves no reads until it has a snapshot from the leader"
                  : "file is corrupt or unreadable: a new snapshot replaces it",
              {{"reason", std::string(corruption.why.message())}});
 }
+
+void NodeLogger::On(const StateLoaded&) {
+  if (state_is_corrupt_.exchange(false)) log_.Error("corrupt state replaced: this node serves reads again");
+}
+
+void NodeLogger::On(const FilesReplaced&) { log_.Error("corrupt file replaced by a new snapshot"); }
 
 void NodeLogger::On(const StatesDiffer& event) {
   if (!rejections_.Allow("state of " + event.peer, now_)) return;
@@ -491,17 +531,7 @@ void NodeLogger::On(const StatesDiffer& event) {
 }
 
 void NodeLogger::On(const SnapshotRejected& event) {
-  const auto suppressed_count = rejections_.Allow("snapshot", now_);
-  if (!suppressed_count) return;
-  log_.Warn("snapshot from the leader rejected",
-            {{"reason", event.why.ToString()}, {"not_logged", std::to_string(*suppressed_count)}});
-}
-
-void NodeLogger::RejectedBy(const NodeId& peer, const std::string& why) {
-  const auto suppressed_count = rejections_.Allow(absl::StrCat("by ", peer), now_);
-  if (!suppressed_count) return;
-  log_.Warn("peer rejects this node",
-            {{"peer", peer}, {"reason", why}, {"not_logged", std::to_string(*suppressed_count)}});
+  WarnRarely("snapshot from the leader rejected", "snapshot", {{"reason", event.why.ToString()}});
 }
 
 }  // namespace raftly

@@ -1,12 +1,14 @@
 // Writes a log line for each important event of a Raft node, but limits how often the same event is logged.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <map>
+#include <optional>
 #include <string>
 
-#include <functional>
 #include "library/logging/flap_damper.h"
 #include "library/logging/log.h"
 #include "library/logging/log_rate_limiter.h"
@@ -59,6 +61,8 @@ class NodeLogger : public NodeObserver {
   void On(const SnapshotDamaged& event);
   void On(const StateOutdated& event);
   void On(const Corruption& corruption);
+  void On(const StateLoaded& event);
+  void On(const FilesReplaced& event);
   void On(const StatesDiffer& event);
   void On(const SnapshotRejected& event);
   void On(const FatalError& event);
@@ -79,9 +83,14 @@ class NodeLogger : public NodeObserver {
   void LogEvent(const ConfigurationChanged& event);
   void LogEvent(const LeadershipTransferEvent& event);
   void LogEvent(const VoteRejected& event);
-  bool ShouldSuppress(const ElectionStarted& event);
-  bool ShouldSuppress(const RoleChanged& event);
-  void RejectedBy(const NodeId& peer, const std::string& why);
+  // Logs at most one line a minute for each `kind`.
+  void WarnRarely(std::string_view message, const std::string& kind, LogFields fields);
+  bool MayLogOwnLeadership();
+  // Does nothing if this node has no leader.
+  void LoseLeader(LogFields fields);
+  void CountLeaderChange();
+  void WatchLeader(const RaftCore& core);
+  void WatchPeers(const RaftCore& core);
   void WatchPeer(const NodeId& peer, const Progress& progress, const Timings& timings);
   // An empty `failure` means that the peer is reachable.
   void SetReachability(const NodeId& peer, std::string failure);
@@ -91,6 +100,7 @@ class NodeLogger : public NodeObserver {
 
   const Logger& log_;
   const Advice advice_;
+  std::atomic<bool> state_is_corrupt_ = false;
   // All following fields are used only on the node's event loop.
   Time now_ = Time::min();  // the time passed to the latest RaftEvent, OnInput or OnStep
   Time last_step_ = Time::min();
@@ -102,7 +112,11 @@ class NodeLogger : public NodeObserver {
     CallId answered;                      // the latest append that the peer has answered
     FlapDamper damper;
   };
-  std::map<NodeId, Link> links_;
+  std::map<NodeId, Link> links_;  // empty unless this node leads
+  NodeId leader_;
+  std::optional<Time> leaderless_since_;  // when this node started, or last lost its leader
+  bool warned_of_no_leader_ = false;
+  LogLevel no_vote_level_ = LogLevel::kInfo;  // the level at which this node has said that it may not vote
   FlapDamper leader_damper_;
   // While `leader_damper_` flaps: how many changes to and from Leader were logged in the minute that ends at `until`.
   struct {
@@ -112,15 +126,10 @@ class NodeLogger : public NodeObserver {
   // Tracks the elections that this node has started since it last had a leader, so that only some of them are logged.
   struct Search {
     uint64_t campaigns = 0;
-    NodeId last_leader;
-    Time since;
-    Time next_line;
-    Duration interval;
-    bool suppressed = false;  // if true, no log messages are printed about the start of the current election
+    Time next_line = Time::min();
+    Duration interval{};
   };
   Search search_;
-  Role logged_role_ = Role::kFollower;
-  ElectionReason election_reason_ = ElectionReason::kTimeout;  // of the latest campaign
   Configuration logged_configuration_;
   std::optional<Members> members_;
   // Limits the log lines about rejected messages, because a faulty peer could cause any number of them.

@@ -48,6 +48,7 @@ void Joiner::Step() {
 void Joiner::Finish(const std::string& incarnation) {
   node_.IntroduceMembers({});
   has_joined_ = true;
+  config_.on_joined(!reported_reasons_.empty());
   // After a failed write, the next start asks again, which changes nothing for a member.
   environment_.disk.Post(
       [this, incarnation] { environment_.files.ReplaceAtomically(marker_, incarnation).IgnoreError(); });

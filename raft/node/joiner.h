@@ -20,6 +20,8 @@ class Joiner {
     std::map<NodeId, std::string> addresses;  // of this node, and of at least one member
     // Runs on the loop, whenever a member's reason for not adding this node changes.
     std::function<void(const NodeId& asked, const std::string& reason)> on_refusal = [](const auto&, const auto&) {};
+    // Runs on the loop, once the node is a member. `was_refused` says whether on_refusal has run.
+    std::function<void(bool was_refused)> on_joined = [](bool) {};
   };
   // `node` must outlive this object, and the executors must stop before it is destroyed.
   Joiner(Config config, RaftNode& node, Environment environment);

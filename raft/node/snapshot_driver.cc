@@ -109,7 +109,10 @@ uint64_t SnapshotDriver::LogBytesForPeers(uint64_t free_bytes) const {
 
 void SnapshotDriver::OnSnapshotTaken(const Snapshots::Info& info) {
   LogSizes& log_sizes = parts_.log_sizes;
-  if (!schedule_.has_required()) parts_.integrity.OnFilesReplaced();
+  if (!schedule_.has_required() && !parts_.integrity.file_damage().empty()) {
+    parts_.integrity.OnFilesReplaced();
+    parts_.snapshots->observer().OnEvent(FilesReplaced{});
+  }
   log_sizes.OnSnapshot(info.last_included.index);
   SnapshotTaken taken{.last_included = info.last_included, .size = info.size, .has_state = info.has_state};
   if (info.has_state) state_bytes_ = info.size;

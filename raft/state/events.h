@@ -169,6 +169,8 @@ struct Corruption {
   bool lost = false;    // another program has deleted, replaced or shortened the file
   bool needed = false;  // found while reading entries for a peer or the state machine, and not by a routine check
 };
+// A new snapshot has replaced all corrupt log files and snapshots. On the event loop.
+struct FilesReplaced {};
 // Reports corruption to the node. May be called from any thread.
 using CorruptionHandler = std::function<void(Corruption)>;
 // A peer's state has another digest than the leader's at the same index. On the event loop, once per divergence.
@@ -187,10 +189,10 @@ struct FatalError {
   absl::Status why;
 };
 
-using NodeEvent =
-    std::variant<RaftEvent, CallFailed, RequestMisdirected, ClusterIdLearned, IdentityRebuilt, OldCopyFound,
-                 DirectoryLost, BootstrapBlocked, LogSynced, BatchApplied, ProposalCompleted, ApplyStalled, ApplyLags,
-                 Overloaded, ApplyResumed, SnapshotAttempted, StreamFailed, ApplyPaused, StateLoaded, SnapshotRejected,
-                 SnapshotDamaged, StateOutdated, RepairEvent, Corruption, StatesDiffer, ScrubCompleted, FatalError>;
+using NodeEvent = std::variant<RaftEvent, CallFailed, RequestMisdirected, ClusterIdLearned, IdentityRebuilt,
+                               OldCopyFound, DirectoryLost, BootstrapBlocked, LogSynced, BatchApplied,
+                               ProposalCompleted, ApplyStalled, ApplyLags, Overloaded, ApplyResumed, SnapshotAttempted,
+                               StreamFailed, ApplyPaused, StateLoaded, SnapshotRejected, SnapshotDamaged, StateOutdated,
+                               RepairEvent, Corruption, FilesReplaced, StatesDiffer, ScrubCompleted, FatalError>;
 
 }  // namespace raftly

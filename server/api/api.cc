@@ -40,8 +40,8 @@ Api::Api(ApiConfig config, KvReplica& replica, const Environment& environment, N
       watcher_(fan_out_, events_),
       history_(config.self),
       faults_(rules, timers_,
-              [this, report = config.on_fault_changed](const HistoryEvent& event) {
-                history_.Add(timers_.Now(), event);
+              [this, report = config.on_fault_changed](const FaultEvent& event) {
+                history_.Add(timers_.Now(), ToHistoryEvent(event));
                 if (report) report(event);
               }),
       monitor_({.loop = timers_,

@@ -49,7 +49,7 @@ void ClusterJoiner::TryJoin() {
   std::string command;
   const absl::Status status = SendJoinRequest(command);
   const bool rejected = !status.ok() && !absl::IsUnavailable(status);
-  was_accepted_ = status.ok();
+  const bool is_newly_accepted = !std::exchange(was_accepted_, status.ok()) && status.ok();
   const std::string reason =
       !status.ok() ? std::string(status.message())
       : command.empty()
@@ -63,15 +63,15 @@ void ClusterJoiner::TryJoin() {
     log_.Error("cannot join the cluster", fields);
     return dependencies_.on_rejected(status);
   }
-  if (reason != last_error_) log_.Warn("not a member of the cluster yet: retrying to join", fields);
-  last_error_ = reason;
+  if (!is_newly_accepted && std::exchange(last_error_, reason) != reason)
+    log_.Warn("not a member of the cluster yet: retrying to join", fields);
   ScheduleRetry(status.ok() || rejected ? kLongPause : kPause);
 }
 
 void ClusterJoiner::ScheduleRetry(Duration pause) {
   if (dependencies_.is_member()) {
     dependencies_.introduce({});
-    return log_.Info("this node is a member of the cluster");
+    return log_.Write(last_error_.empty() ? LogLevel::kInfo : LogLevel::kWarn, "this node is a member of the cluster");
   }
   loop_.PostAt(loop_.Now() + std::min<Duration>(pause, kPause),
                [this, pause] { pause > kPause ? ScheduleRetry(pause - kPause) : TryJoin(); });

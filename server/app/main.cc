@@ -130,8 +130,7 @@ GrpcErrorHandler GrpcErrorsTo(const Logger& log) {
                                                                  const std::string& message) mutable {
     const auto suppressed_count = limit.Allow(source, SteadyNow());
     if (!suppressed_count) return;
-    log.Warn("gRPC reports an error",
-             {{"error", message}, {"source", source}, {"not_logged", std::to_string(*suppressed_count)}});
+    log.Warn("gRPC reports an error", WithSuppressedCount({{"error", message}, {"source", source}}, *suppressed_count));
   };
 }
 
@@ -176,35 +175,37 @@ std::string DashboardUrl(const Options& options) {
   return absl::StrCat(options.http_tls.configured() ? "https://" : "http://", ToString(address), "/");
 }
 
+// Prints `error`, unless it is OK, and the commands that remedy it. Returns the exit status for `error`.
+int ExplainExit(const Logger& log, const Options& options, const absl::Status& error, const std::string& remedy) {
+  // A log collector expects nothing but JSON.
+  const bool is_json = options.log_format == LogFormat::kJson;
+  if (is_json && !error.ok()) log.Error("cannot start", {{"reason", std::string(error.message())}});
+  if (is_json && !remedy.empty()) log.Error("remedy", {{"text", remedy}});
+  log.Flush(kLogFlushTimeout);
+  if (!is_json && !error.ok()) Fail(error);
+  if (!is_json) std::fputs(remedy.c_str(), stderr);
+  return ExitStatusFor(error);
+}
+
 int Serve(const Options& options) {
   const bool stops_on_hang_up = StopsOnHangUp();
   const sigset_t signals = BlockSignals();
-  const Logger log(options.id, options.log_level);
+  const LogFormat format = options.log_format.value_or(isatty(STDERR_FILENO) ? LogFormat::kConsole : LogFormat::kText);
+  const Logger log(options.id, options.log_level, format);
   for (const std::string& warning : options.warnings) log.Warn(warning);
   std::optional<GrpcLogRedirection> grpc_log;
   if (std::getenv("GRPC_VERBOSITY") == nullptr) grpc_log.emplace(GrpcErrorsTo(log));
-  const auto flush_log = [&log] { log.Flush(kLogFlushTimeout); };
   const auto files = NewPosixFileSystem();
-  const auto print_remedy = [&](const absl::Status& why) { std::fputs(DescribeRemedy(why, options).c_str(), stderr); };
-  if (auto status = PrepareDataDirectory(*files, options, log); !status.ok()) {
-    flush_log();
-    Fail(status);
-    if (RemedyOf(status)) print_remedy(status);
-    return ExitStatusFor(status);
-  }
+  if (auto status = PrepareDataDirectory(*files, options, log); !status.ok())
+    return ExplainExit(log, options, status, RemedyOf(status) ? DescribeRemedy(status, options) : "");
   Server server(options, log, [&](const absl::Status& why) {
-    flush_log();
-    print_remedy(why);
+    ExplainExit(log, options, absl::OkStatus(), DescribeRemedy(why, options));  // the log has the error already
     std::_Exit(ExitStatusFor(why));
   });
   // Start the server on a temporary thread to save memory. Start() allocates and frees large buffers. On the main
   // thread, the allocator would keep that memory reserved, although the main thread never needs the memory again.
-  if (auto status = std::async(std::launch::async, [&] { return server.Start(); }).get(); !status.ok()) {
-    flush_log();
-    Fail(status);
-    print_remedy(status);
-    return ExitStatusFor(status);
-  }
+  if (auto status = std::async(std::launch::async, [&] { return server.Start(); }).get(); !status.ok())
+    return ExplainExit(log, options, status, DescribeRemedy(status, options));
   log.Info("serving", {{"version", Version()},
                        {"http", ToString(options.http)},
                        {"grpc", ToString(options.grpc)},

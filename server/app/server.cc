@@ -148,10 +148,7 @@ class Server::Impl {
     };
     config.own_report = [this] { return reporter_.Report(); };
     config.on_rejected = [this](const HttpRequest& request, int status) { telemetry_.OnRejected(request, status); };
-    config.on_fault_changed = [this](const HistoryEvent& event) {
-      if (event.severity == Severity::kInfo) return log_.Info("network fault ended", {{"event", event.text}});
-      log_.Warn("network fault injected", {{"event", event.text}});
-    };
+    config.on_fault_changed = [this](const FaultEvent& event) { telemetry_.OnFaultChanged(event); };
     return config;
   }
 

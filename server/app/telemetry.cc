@@ -3,6 +3,7 @@
 #include <chrono>
 
 #include "absl/strings/str_cat.h"
+#include "base/readable.h"
 #include "server/app/remedy.h"
 
 namespace raftly {
@@ -26,12 +27,13 @@ void WriteAccessLog(const Logger& log, const CompletedRequest& served) {
 }
 
 // Logs a request for the audit log (docs/security.md). Omits its query and headers, because they may contain secrets.
-void WriteAuditLine(const Logger& log, std::string_view what, const HttpRequest& request, int status) {
+void WriteAuditLine(const Logger& log, LogLevel level, std::string_view what, const HttpRequest& request, int status) {
   constexpr size_t kMaxPath = 200;
-  log.Info(what, {{"name", request.caller == nullptr ? "" : request.caller->name},
-                  {"address", request.client == nullptr ? "" : request.client->address},
-                  {"request", absl::StrCat(request.method, " ", std::string(request.path().substr(0, kMaxPath)))},
-                  {"status", std::to_string(status)}});
+  log.Write(level, what,
+            {{"name", request.caller == nullptr ? "" : request.caller->name},
+             {"address", request.client == nullptr ? "" : request.client->address},
+             {"request", absl::StrCat(request.method, " ", std::string(request.path().substr(0, kMaxPath)))},
+             {"status", std::to_string(status)}});
 }
 
 }  // namespace
@@ -39,6 +41,7 @@ void WriteAuditLine(const Logger& log, std::string_view what, const HttpRequest&
 Telemetry::Telemetry(const Options& options, const Logger& log, const NodeEnvironment& environment, KvReplica& replica,
                      Api& api)
     : log_(log),
+      has_tokens_(!options.tokens.path.empty()),
       metrics_({.version = RAFTLY_VERSION,
                 .self = options.id,
                 .data_dir = options.data_dir,
@@ -68,12 +71,21 @@ void Telemetry::OnRequestCompleted(const CompletedRequest& served) {
   metrics_.http().OnRequestCompleted(served.route, served.method, served.status, served.took);
   WriteAccessLog(log_, served);
   const bool rejected = served.status == 401 || served.status == 403 || served.status == 429;
-  if (served.changes_cluster && !rejected)
-    WriteAuditLine(log_, "administrative request", *served.request, served.status);
+  if (!served.changes_cluster || rejected) return;
+  // A fault has log lines of its own. Without tokens, the audit log could not add who has injected it.
+  const HttpRequest& request = *served.request;
+  const bool is_news = has_tokens_ || FindRequiredAccess(request.method, request.path())->role != AccessRole::kChaos;
+  WriteAuditLine(log_, is_news ? LogLevel::kInfo : LogLevel::kDebug, "administrative request", request, served.status);
+}
+
+void Telemetry::OnFaultChanged(const FaultEvent& event) const {
+  LogFields fields = {{"effect", event.effect}};
+  if (event.lifetime) fields.emplace_back("for", ReadableDuration(event.lifetime->count()));
+  log_.Warn(event.kind == FaultEvent::Kind::kInjected ? "fault injected" : "fault ended", fields);
 }
 
 void Telemetry::OnRejected(const HttpRequest& request, int status) const {
-  WriteAuditLine(log_, "request rejected", request, status);
+  WriteAuditLine(log_, LogLevel::kInfo, "request rejected", request, status);
 }
 
 void Telemetry::OnPeerIdentityMismatch(const NodeId& node, const std::string& why, Time now) {

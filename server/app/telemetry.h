@@ -26,11 +26,13 @@ class Telemetry {
   void OnRequestCompleted(const CompletedRequest& served);
   // Logs a request that was rejected by the RequestFilter. OnRequestCompleted is called for it as well.
   void OnRejected(const HttpRequest& request, int status) const;
+  void OnFaultChanged(const FaultEvent& event) const;
   // Logs that a message's sender id does not match the sender's TLS certificate. Call it on the node's event loop.
   void OnPeerIdentityMismatch(const NodeId& node, const std::string& why, Time now);
 
  private:
   const Logger& log_;
+  const bool has_tokens_;
   Metrics metrics_;
   NodeLogger node_logger_;
 };

@@ -25,7 +25,7 @@ TEST(NonMember, PeerThatDoesNotListTheLeaderRejectsItAndBothLogWhy) {
   const std::string name = cluster.Name(leader);
   EXPECT_TRUE(Eventually([&] {
     return cluster.ErrorOutput(3).find("invalid message rejected") != std::string::npos &&
-           cluster.ErrorOutput(leader).find("peer rejects this node") != std::string::npos;
+           cluster.ErrorOutput(leader).find("peer rejected this node") != std::string::npos;
   }));
   EXPECT_THAT(cluster.ErrorOutput(3), HasSubstr("peer=" + name));
   EXPECT_THAT(cluster.ErrorOutput(leader),

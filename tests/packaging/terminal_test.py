@@ -1,6 +1,7 @@
 """Runs the programs in a terminal, and checks that their output fits 80 columns."""
 
 import contextlib
+import json
 import os
 import pty
 import re
@@ -8,7 +9,7 @@ import subprocess
 import tempfile
 import unittest
 
-from support import main, program, single_node
+from support import free_ports, main, program, single_node
 
 PROGRAMS = ("server", "client", "scenarios", "lab", "sim", "load", "soak")
 # The lines of a log or a trace begin with a time. They stay whole, so that a search finds them.
@@ -27,6 +28,40 @@ def shown(command):
                 output += data
     os.close(screen)
     return output.decode()
+
+
+def server_log(*flags, **variables):
+    """Returns the lines that a single node prints to a terminal, until it is stopped after its election."""
+    screen, terminal = pty.openpty()
+    output = b""
+    with tempfile.TemporaryDirectory() as data:
+        grpc, http = free_ports(2)
+        command = [program("raftly-server"), f"-grpc-addr=:{grpc}", f"-http-addr=:{http}", f"-data-dir={data}", *flags]
+        with subprocess.Popen(command, stderr=terminal, env={"TERM": "xterm", **variables}) as server:
+            os.close(terminal)
+            while b"election won" not in output or b"dashboard" not in output:
+                output += os.read(screen, 65536)
+            server.terminate()
+    os.close(screen)
+    return output.decode().splitlines()[:-1]
+
+
+class ServerLogTest(unittest.TestCase):
+    def test_terminal_gets_coloured_lines_that_fit_and_name_the_node_once(self):
+        self.assertIn("\x1b[", server_log()[0])
+        lines = server_log(NO_COLOR="1")
+        self.assertRegex(lines[0], r"^\d\d:\d\d:\d\d\.\d{3} WARN  solo other machines")
+        self.assertEqual([line for line in lines[1:] if len(line) > 80 or "\x1b" in line or " solo " in line], [])
+
+    def test_flag_chooses_another_format(self):
+        self.assertRegex(server_log("-log-format=text")[0], r"^\d{4}-.*Z WARN solo other machines")
+        events = [json.loads(line) for line in server_log("-log-format=json", RAFTLY_CLIENT_TOKEN_FILE="ignored")]
+        self.assertEqual({event["node"] for event in events}, {"solo"})
+
+    def test_failed_start_is_json_too(self):
+        output = shown("server -log-format json -data-dir /dev/null/x -grpc-addr 127.0.0.1:%d -http-addr 127.0.0.1:%d"
+                       % tuple(free_ports(2)))
+        self.assertEqual(json.loads(output)["msg"], "cannot start")
 
 
 class TerminalTest(unittest.TestCase):

@@ -69,7 +69,7 @@ size_t EndOfArgument(std::string_view code, size_t at) {
 
 std::vector<Message> LoggedEvents(const Source& source) {
   // Matches the calls that log a warning or an error.
-  static const std::regex call(R"(\.(Warn|Error)\(|\(LogLevel::k(Warn|Error), )");
+  static const std::regex call(R"(\.(Warn|Error)\(| WarnRarely\(|Format\(LogLevel::k(Warn|Error), )");
   const std::string code = CodeOf(source.text);
   const std::vector<Literal> literals = LiteralsIn(source.text, code);
   std::vector<Message> events;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "transport/grpc/grpc_errors.h"
 #include "transport/grpc/grpc_limits.h"
 #include "transport/grpc/grpc_versions.h"
 
@@ -59,12 +60,6 @@ grpc::ChannelArguments ChannelSettings(const Keepalive& keepalive, std::chrono::
 bool AddressMayBeStale(const grpc::Status& status) {
   return status.error_code() == grpc::StatusCode::UNAVAILABLE ||
          status.error_code() == grpc::StatusCode::DEADLINE_EXCEEDED;
-}
-
-absl::Status ToAbsl(const std::string& peer, const grpc::Status& status) {
-  // gRPC and Abseil use the same numbers for status codes.
-  return absl::Status(static_cast<absl::StatusCode>(status.error_code()),
-                      absl::StrCat(peer, ": ", status.error_message()));
 }
 
 }  // namespace
@@ -126,7 +121,7 @@ class GrpcClient::TypedCall : public OpenCall {
 
  protected:
   absl::StatusOr<Reply> Result() override {
-    if (!this->status_.ok()) return ToAbsl(peer().name, this->status_);
+    if (!this->status_.ok()) return FromGrpc(peer().name, this->status_);
     auto reply = Decode(std::move(response_));
     if (!reply.ok()) return reply.status();
     return Reply(*std::move(reply));

@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/clock.h"
+#include "transport/grpc/grpc_errors.h"
 
 namespace raftly {
 namespace {
@@ -175,10 +176,8 @@ void PeerStream::OnFinished(bool) {
     waiting.swap(waiting_);
     outgoing_.clear();
     alarm_.Cancel();
-    why = !cancelled_.ok() ? cancelled_
-                           : absl::Status(static_cast<absl::StatusCode>(status_.error_code()),
-                                          absl::StrCat(peer_, ": ", status_.error_message()));
-    if (why.ok()) why = absl::UnavailableError(absl::StrCat(peer_, ": the peer ended the stream"));
+    why = !cancelled_.ok() ? cancelled_ : FromGrpc(peer_, status_);
+    if (why.ok()) why = absl::UnavailableError(absl::StrCat(peer_, ": connection closed"));
   }
   for (auto& [number, call] : waiting) call.Fail(why);
   // Call on_end_ and then destroy it. It may hold a shared_ptr to this stream, which would otherwise never be freed.

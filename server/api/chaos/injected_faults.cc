@@ -19,6 +19,14 @@ constexpr size_t kMaxReportedFaults = 8;
 
 }  // namespace
 
+HistoryEvent ToHistoryEvent(const FaultEvent& event) {
+  const auto text = [&](const std::string& what) { return absl::StrCat("A fault ", what, ": ", event.effect, "."); };
+  if (event.kind == FaultEvent::Kind::kRemoved) return {.type = "fault_removed", .text = text("was removed")};
+  if (event.kind == FaultEvent::Kind::kExpired) return {.type = "fault_expired", .text = text("has expired")};
+  const std::string how_long = event.lifetime ? " for " + ReadableDuration(event.lifetime->count()) : "";
+  return {.type = "fault_injected", .text = text("was injected" + how_long), .severity = Severity::kWarning};
+}
+
 absl::StatusOr<std::vector<std::string>> InjectedFaults::Install(const std::vector<Rule>& rules,
                                                                  FaultLifetime lifetime) {
   MutexLock lock(mutex_);
@@ -32,17 +40,12 @@ absl::StatusOr<std::vector<std::string>> InjectedFaults::Install(const std::vect
   ScheduleExpiry();
   // Renewing the lifetime of an active fault changes no rule, and is not worth an event.
   if (rules_.List() == before) return ids;
-  const std::string how_long = lifetime ? " for " + ReadableDuration(lifetime->count()) : "";
-  for (const std::string& fault : DescribeFaults(rules)) {
-    on_event_({.type = "fault_injected",
-               .text = absl::StrCat("A fault was injected", how_long, ": ", fault, "."),
-               .severity = Severity::kWarning});
-  }
+  for (const std::string& effect : DescribeFaults(rules)) on_event_({FaultEvent::Kind::kInjected, effect, lifetime});
   return ids;
 }
 
 template <class Matches>
-bool InjectedFaults::RemoveIf(const char* type, const char* verb, Matches matches) {
+bool InjectedFaults::RemoveIf(FaultEvent::Kind kind, Matches matches) {
   std::vector<Rule> removed = rules_.List();
   std::erase_if(removed, [&](const Rule& rule) { return !matches(rule); });
   if (removed.empty()) return false;
@@ -51,19 +54,18 @@ bool InjectedFaults::RemoveIf(const char* type, const char* verb, Matches matche
     expiries_.erase(rule.id);
   }
   // Nodes have different sets of faults. With one event per fault, MergeHistories can recognize the common ones.
-  for (const std::string& fault : DescribeEndedFaults(std::move(removed)))
-    on_event_({.type = type, .text = absl::StrCat("A fault ", verb, ": ", fault, ".")});
+  for (const std::string& effect : DescribeEndedFaults(std::move(removed))) on_event_({kind, effect});
   return true;
 }
 
 bool InjectedFaults::Remove(const std::string& id) {
   MutexLock lock(mutex_);
-  return RemoveIf("fault_removed", "was removed", [&](const Rule& rule) { return rule.id == id; });
+  return RemoveIf(FaultEvent::Kind::kRemoved, [&](const Rule& rule) { return rule.id == id; });
 }
 
 void InjectedFaults::Clear() {
   MutexLock lock(mutex_);
-  RemoveIf("fault_removed", "was removed", [](const Rule&) { return true; });
+  RemoveIf(FaultEvent::Kind::kRemoved, [](const Rule&) { return true; });
 }
 
 void InjectedFaults::ScheduleExpiry() {
@@ -74,7 +76,7 @@ void InjectedFaults::ScheduleExpiry() {
     for (const auto& [id, expiry] : expiries_) {
       if (expiry.deadline <= loop_.Now()) expired.insert(id);
     }
-    RemoveIf("fault_expired", "has expired", [&](const Rule& rule) { return expired.contains(rule.id); });
+    RemoveIf(FaultEvent::Kind::kExpired, [&](const Rule& rule) { return expired.contains(rule.id); });
     timer_set_ = false;
     ScheduleExpiry();
   });

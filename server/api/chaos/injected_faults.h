@@ -20,11 +20,19 @@
 
 namespace raftly {
 
+struct FaultEvent {
+  enum class Kind { kInjected, kRemoved, kExpired };
+  Kind kind = Kind::kInjected;
+  std::string effect;  // such as "messages to node2 are dropped", or "it no longer drops messages to node2"
+  FaultLifetime lifetime = {};
+};
+HistoryEvent ToHistoryEvent(const FaultEvent& event);
+
 // Changes a node's NetworkRules on behalf of the API. Thread-safe.
 class InjectedFaults {
  public:
   // Must not block, and must not call this object.
-  using OnEvent = std::function<void(const HistoryEvent&)>;
+  using OnEvent = std::function<void(const FaultEvent&)>;
 
   // `rules` and `loop` must outlive this object. The timers of `loop` use this object, so stop the loop before
   // destroying this object.
@@ -50,10 +58,10 @@ class InjectedFaults {
   };
 
   void ScheduleExpiry() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
-  // Removes the rules for which `matches` returns true, and records an event of the given type. Returns false if no
+  // Removes the rules for which `matches` returns true, and reports an event of the given kind. Returns false if no
   // rule matches.
   template <class Matches>
-  bool RemoveIf(const char* type, const char* verb, Matches matches) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  bool RemoveIf(FaultEvent::Kind kind, Matches matches) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
 
   NetworkRules& rules_;
   EventLoop& loop_;

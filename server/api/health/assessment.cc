@@ -436,10 +436,7 @@ class Assessment {
         if (member.id == problem.node) member.severity = std::max(member.severity, problem.severity);
       }
     }
-    if (tolerance_unknown_ && health_.severity != Severity::kCritical) {
-      health_.summary =
-          absl::StrCat("The cluster accepts writes, but ", seen_.self, " cannot tell how many failures it survives.");
-    }
+    if (tolerance_unknown_ && health_.severity != Severity::kCritical) health_.summary = "The cluster accepts writes.";
     if (health_.summary.empty()) health_.summary = Headline(health_);
   }
 

@@ -116,6 +116,15 @@ absl::Status SetLogLevel(std::string_view flag, const std::string& value, LogLev
   return absl::OkStatus();
 }
 
+absl::Status SetLogFormat(std::string_view flag, const std::string& value, std::optional<LogFormat>& out) {
+  static const std::map<std::string, LogFormat> kFormats = {
+      {"console", LogFormat::kConsole}, {"text", LogFormat::kText}, {"json", LogFormat::kJson}};
+  const auto format = kFormats.find(value);
+  if (format == kFormats.end()) return FlagError(flag, value, "must be console, text or json");
+  out = format->second;
+  return absl::OkStatus();
+}
+
 absl::Status SetAllowedHosts(std::string_view flag, const std::string& value, std::vector<std::string>& out) {
   out.clear();
   for (size_t begin = 0; begin < value.size();) {
@@ -214,6 +223,7 @@ FlagTable FlagsOf(Options& o) {
       {"idempotency-keys", ValueFlag(SetCount, o.idempotency_keys)},
       {"idempotency-minutes", ValueFlag(SetCount, o.idempotency_minutes)},
       {"log-level", ValueFlag(SetLogLevel, o.log_level)},
+      {"log-format", ValueFlag(SetLogFormat, o.log_format)},
       {"chaos", BooleanFlag(SetBool, o.chaos)},
       {"allowed-hosts", ValueFlag(SetAllowedHosts, o.allowed_hosts)},
       {"http-idle-timeout", ValueFlag(SetMilliseconds, o.http_idle_timeout)},

@@ -62,6 +62,7 @@ struct Options {
   int snapshot_rate_mib = 0;
   uint64_t scrub_seconds = NodeOptions().scrub_interval / std::chrono::seconds(1);
   LogLevel log_level = LogLevel::kInfo;
+  std::optional<LogFormat> log_format;  // nullopt: console at a terminal, and text elsewhere
   bool chaos = true;
   std::vector<std::string> allowed_hosts;  // host names to accept in addition to DefaultAllowedHosts
   // Idle HTTP connections are closed after this time. The default exceeds the 60 s of common load balancers, so that

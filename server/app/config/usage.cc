@@ -27,6 +27,8 @@ This node:
   -config FILE            read flags from FILE, one "name = value" per line
   -log-level LEVEL        debug (with an access log), info, warn or error
                           (default info)
+  -log-format FORMAT      console (for people; obeys NO_COLOR), text or json
+                          (default console at a terminal, otherwise text)
 
 The cluster:
   -peers ID=ADDR,...      gRPC addresses at which the nodes reach each other.

@@ -36,8 +36,8 @@ class PeerTls : public ::testing::Test {
   void ExpectThirdLeftOut() {
     ASSERT_TRUE(Eventually([&] { return cluster_.Status(3).status == 200; }));
     ASSERT_TRUE(Eventually([&] {
-      return cluster_.ErrorOutput(3).find("peer unreachable") != std::string::npos ||
-             cluster_.ErrorOutput(3).find("peer rejects this node") != std::string::npos;
+      return cluster_.ErrorOutput(3).find("call to a peer failed") != std::string::npos ||
+             cluster_.ErrorOutput(3).find("peer rejected this node") != std::string::npos;
     })) << cluster_.ErrorOutput(3);
     EXPECT_EQ(cluster_.Put(1, "k", "w").status, 200);
     EXPECT_EQ(cluster_.GetStale(3, "k").status, 503);

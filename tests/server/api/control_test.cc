@@ -139,7 +139,8 @@ class ControlTest : public ::testing::Test {
   NetworkRules rules_;
   ManualLoop loop_;
   RecentHistory history_{"node1"};
-  InjectedFaults faults_{rules_, loop_, [this](const HistoryEvent& event) { history_.Add(loop_.Now(), event); }};
+  InjectedFaults faults_{rules_, loop_,
+                         [this](const FaultEvent& event) { history_.Add(loop_.Now(), ToHistoryEvent(event)); }};
   std::vector<Timings> applied_;
   Router router_;
   FanOut fan_out_;

@@ -94,7 +94,8 @@ class FuzzNode {
   KvApi kv_api_{service_};
   RecentHistory history_{"node1"};
   ManualLoop loop_;
-  InjectedFaults faults_{rules_, loop_, [this](const HistoryEvent& event) { history_.Add(loop_.Now(), event); }};
+  InjectedFaults faults_{rules_, loop_,
+                         [this](const FaultEvent& event) { history_.Add(loop_.Now(), ToHistoryEvent(event)); }};
   ChaosApi chaos_api_{"node1", Nodes({"node1", "node2", "node3"}), faults_, [] { return std::vector<LinkTraffic>(); }};
   ClusterChaosApi cluster_chaos_api_{fan_out_};
   ConfigApi config_api_{"node1", {}, [](Timings) {}, fan_out_};

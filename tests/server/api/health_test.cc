@@ -84,7 +84,7 @@ TEST_F(Assessing, NoFailureIsPromisedToBeSurvivedWhileAFaultIsInjected) {
   ReportOf("node3").faults.descriptions = {"messages between node2 and node3 are dropped"};
   Assess();
   EXPECT_EQ(health_.failures_tolerated, 0);
-  EXPECT_THAT(health_.summary, HasSubstr("cannot tell how many failures it survives"));
+  EXPECT_EQ(health_.summary, "The cluster accepts writes.");
   ReportOf("node3").faults = {};
   Assess();
   EXPECT_THAT(health_.summary, HasSubstr("survives the failure of 1 voter"));
@@ -132,7 +132,7 @@ TEST_F(Assessing, FollowerWithoutReportsStillKnowsThatItsLeaderHasAMajority) {
   StopAnswering("node3", 5'000);
   EXPECT_THAT(Assess(), UnorderedElementsAre("no_report:node1", "node_unreachable:node3"));
   EXPECT_EQ(health_.failures_tolerated, 0);
-  EXPECT_EQ(health_.summary, "The cluster accepts writes, but node2 cannot tell how many failures it survives.");
+  EXPECT_EQ(health_.summary, "The cluster accepts writes.");
 }
 
 TEST_F(Assessing, PeerThatRejectsRequestsIsNotDownUnlessTheLeaderMissesIt) {
@@ -387,7 +387,8 @@ class ExpiringFaults : public ::testing::Test {
   NetworkRules rules_{"node1"};
   ManualLoop loop_;
   RecentHistory history_{"node1"};
-  InjectedFaults faults_{rules_, loop_, [this](const HistoryEvent& event) { history_.Add(loop_.Now(), event); }};
+  InjectedFaults faults_{rules_, loop_,
+                         [this](const FaultEvent& event) { history_.Add(loop_.Now(), ToHistoryEvent(event)); }};
 };
 
 TEST_F(ExpiringFaults, OnlyFaultsWithALifetimeExpire) {

@@ -64,10 +64,42 @@ TEST(Log, FieldValuesAreQuotedAndEscaped) {
   EXPECT_EQ(FormatLogField({"key", "\x9B\xC3\xA9\xFF\xE2\x80"}), "key=\"\\x9b\xC3\xA9\\xff\\xe2\\x80\"");
 }
 
+// Returns what the console prints after the time.
+std::string OnConsole(LogLevel level, std::string_view message, const LogFields& fields, ConsoleStyle style) {
+  const std::string text = FormatForConsole({0, level, {}, message, fields}, style);
+  return text.substr(text.find(' ') + 1);
+}
+
+TEST(Log, ConsoleWrapsBetweenWordsAndKeepsAFieldTogetherIfItFits) {
+  const LogFields fields = {{"a", "one two"}, {"b", "three four five six seven"}};
+  EXPECT_EQ(OnConsole(LogLevel::kInfo, "first s\u00e9cond thirdly 4", fields, {.width = 39}),
+            "INFO  first s\u00e9cond thirdly\n"
+            "                   4 a=\"one two\"\n"
+            "                   b=\"three four five\n"
+            "                   six seven\"\n");
+}
+
+TEST(Log, ConsolePrintsACommandLastUnquotedAndUnbroken) {
+  const LogFields fields = {{"command", "raftly-client -ca 'a \"b\"' :8001 member list\n"}, {"see", "x"}};
+  EXPECT_EQ(OnConsole(LogLevel::kError, "help", fields, {.width = 40}),
+            "ERROR help see=x\n                   raftly-client -ca 'a \"b\"' :8001 member list\\x0a\n");
+}
+
+TEST(Log, ConsoleColoursLevelsAndRolesAndDimsFields) {
+  EXPECT_EQ(OnConsole(LogLevel::kWarn, "won", {{"role", "Leader"}, {"term", "2"}}, {.width = 80, .colours = true}),
+            "\x1b[1;38;5;172mWARN \x1b[0m won \x1b[1;38;5;34mrole=Leader\x1b[0m \x1b[2mterm=2\x1b[0m\n");
+}
+
+TEST(Log, JsonIsOneValidObjectPerLine) {
+  EXPECT_EQ(FormatAsJson({1'500, LogLevel::kWarn, "n1", "it failed", {{"reason", "a\n\"\xFF"}}}),
+            R"({"time":"1970-01-01T00:00:01.500Z","level":"WARN","node":"n1","msg":"it failed",)"
+            "\"reason\":\"a\\n\\\"\uFFFD\"}\n");
+}
+
 TEST(Log, LinesAreCompleteAndInOrder) {
   Pipe pipe;
   {
-    const Logger log("node1", LogLevel::kInfo, pipe.writer());
+    const Logger log("node1", LogLevel::kInfo, LogFormat::kText, pipe.writer());
     log.Debug("below the level");
     for (int i = 1; i <= 100; ++i) log.Info("line", {{"n", std::to_string(i)}});
     log.Flush(seconds(30));
@@ -84,7 +116,7 @@ TEST(Log, LinesAreCompleteAndInOrder) {
 
 TEST(Log, LoggingNeverBlocksAndReportsDroppedLines) {
   Pipe pipe;
-  const Logger log("node1", LogLevel::kInfo, pipe.writer());
+  const Logger log("node1", LogLevel::kInfo, LogFormat::kText, pipe.writer());
   const std::string long_value(1000, 'x');
   // Log far more than the pipe and the logger can buffer. If Info() blocked, this loop would hang.
   for (int i = 0; i < 5000; ++i) log.Info("line", {{"value", long_value}});
@@ -96,7 +128,7 @@ TEST(Log, LoggingNeverBlocksAndReportsDroppedLines) {
 
 TEST(Log, DestructorDoesNotWaitForReader) {
   Pipe pipe;
-  auto log = std::make_unique<Logger>("node1", LogLevel::kInfo, pipe.writer());
+  auto log = std::make_unique<Logger>("node1", LogLevel::kInfo, LogFormat::kText, pipe.writer());
   for (int i = 0; i < 5000; ++i) log->Info(std::string(1000, 'x'));
   log.reset();  // must return although nobody reads the pipe
 }
@@ -104,7 +136,7 @@ TEST(Log, DestructorDoesNotWaitForReader) {
 TEST(Log, LoggingToClosedPipeIsHarmless) {
   std::signal(SIGPIPE, SIG_IGN);
   Pipe pipe;
-  const Logger log("node1", LogLevel::kInfo, pipe.writer());
+  const Logger log("node1", LogLevel::kInfo, LogFormat::kText, pipe.writer());
   pipe.CloseReader();
   log.Error("nobody reads this");
   log.Flush(seconds(30));

@@ -3,13 +3,12 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
-#include <unistd.h>
 
+#include <array>
 #include <chrono>
 #include <string>
 #include <vector>
 
-#include "absl/strings/str_split.h"
 #include "raft/state/errors.h"
 #include "tests/core/support/driver.h"
 
@@ -21,36 +20,23 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 using testing::SizeIs;
-
-class LogPipe {
- public:
-  LogPipe() { EXPECT_EQ(pipe(ends_), 0); }
-  ~LogPipe() {
-    close(ends_[0]);
-    close(ends_[1]);
-  }
-  int write_end() const { return ends_[1]; }
-  // Returns the lines that were written since the last call.
-  std::vector<std::string> Lines() {
-    // Write a newline, so that read() does not block if the logger wrote nothing.
-    EXPECT_EQ(write(ends_[1], "\n", 1), 1);
-    std::string text(64 << 10, '\0');
-    text.resize(static_cast<size_t>(read(ends_[0], text.data(), text.size())));
-    return absl::StrSplit(text, '\n', absl::SkipEmpty());
-  }
-
- private:
-  int ends_[2] = {-1, -1};
-};
+using testing::StartsWith;
 
 class NodeLoggerTest : public testing::Test {
  protected:
   std::vector<std::string> Lines() {
-    log_.Flush(std::chrono::seconds(30));
-    return pipe_.Lines();
+    std::vector<std::string> lines = AllLines();
+    std::erase_if(lines, [](const std::string& line) { return line.starts_with("DEBUG"); });
+    return lines;
+  }
+  std::vector<std::string> AllLines() { return std::exchange(lines_, {}); }
+  void Reports(const NodeEvent& event) { logger_.OnEvent(event); }
+  // Lets `duration` pass for a node that has two peers, and does not lead.
+  void Waits(Duration duration) {
+    const RaftCore follower({.self = "a", .peers = {"b", "c"}}, {}, /*seed=*/1, Time{});
+    for (const Time end = now_ + duration; now_ < end; After(100ms)) Steps(follower);
   }
   void Recovers(const Wal::OpenResult& opened) { logger_.OnRecovered(opened, {}); }
-  void Refuses(const Overloaded& event) { logger_.OnEvent(event); }
   void HasMembers(const Members& members) { logger_.OnMembersChanged(members); }
   void After(Duration duration) { now_ += duration; }
   void Happens(const CoreEvent& event) { logger_.OnEvent(RaftEvent{now_, event}); }
@@ -76,16 +62,17 @@ class NodeLoggerTest : public testing::Test {
   DrivenNode leader_ = Leader();
 
  private:
-  LogPipe pipe_;
-  Logger log_{"a", LogLevel::kDebug, pipe_.write_end()};
-  NodeLogger logger_{log_, {}};
+  std::vector<std::string> lines_;
+  Logger log_{"a", LogLevel::kDebug, LogFormat::kText, /*fd=*/2, [this](LogLevel level, const std::string& line) {
+                lines_.push_back(std::array{"DEBUG ", "INFO ", "WARN ", "ERROR "}[static_cast<size_t>(level)] + line);
+              }};
+  NodeLogger logger_{log_, {.self = "a"}};
   Time now_{};
 };
 
 TEST_F(NodeLoggerTest, RejectedMessagesAreLoggedOncePerMinuteWithSkippedCount) {
   for (int i = 0; i < 1000; ++i) Happens(MessageRejected{"b", InvalidMessage::kConflictsWithCommitted, Term{7}});
-  EXPECT_THAT(Lines(), ElementsAre(HasSubstr("peer=b term=7 reason=\"a committed entry would be truncated\" "
-                                             "not_logged=0")));
+  EXPECT_THAT(Lines(), ElementsAre(testing::EndsWith("peer=b term=7 reason=\"a committed entry would be truncated\"")));
   After(61s);
   Happens(MessageRejected{"b", InvalidMessage::kConflictsWithCommitted, Term{7}});
   EXPECT_THAT(Lines(), ElementsAre(HasSubstr("not_logged=999")));
@@ -103,49 +90,76 @@ TEST_F(NodeLoggerTest, ATornTailIsNotCalledUnacknowledgedIfTheRecordOfTheEndWasD
   opened.torn_tail = TornTail{.offset = 100, .bytes = 7};
   opened.end_damage = absl::DataLossError("d/raft.end: is missing");
   Recovers(opened);
-  EXPECT_THAT(Lines(), ElementsAre(HasSubstr("d/raft.end: is missing"), HasSubstr("may have been acknowledged"),
-                                   HasSubstr("recovered")));
+  EXPECT_THAT(Lines(), ElementsAre(HasSubstr("d/raft.end: is missing"), HasSubstr("may have been acknowledged")));
+}
+
+TEST_F(NodeLoggerTest, EachStepOfAnElectionIsOneLine) {
+  Happens(LeaderChanged{"b", Term{1}});
+  Happens(ElectionStarted{Role::kPreCandidate, Term{2}, ElectionReason::kTimeout, "b"});
+  Happens(RoleChanged{Role::kFollower, Role::kPreCandidate, Term{1}, RoleReason::kElectionTimeout});
+  Happens(LeaderChanged{{}, Term{1}});
+  Happens(ElectionStarted{Role::kCandidate, Term{2}, ElectionReason::kPreVoteWon, {}});
+  Happens(RoleChanged{Role::kPreCandidate, Role::kCandidate, Term{2}, RoleReason::kPreVoteWon});
+  CallFails("b", absl::UnavailableError("connection refused"));
+  Happens(RoleChanged{Role::kCandidate, Role::kLeader, Term{2}, RoleReason::kElectionWon});
+  Happens(LeaderChanged{"a", Term{2}});
+  Happens(LeaderChanged{{}, Term{3}});
+  Happens(RoleChanged{Role::kLeader, Role::kFollower, Term{3}, RoleReason::kHigherTerm});
+  Happens(VoteCast{"c", Term{3}});
+  EXPECT_THAT(Lines(),
+              ElementsAre("INFO leader found role=Follower leader=b term=1",
+                          "INFO leader lost leader=b reason=\"election timeout\"",
+                          "INFO election started role=Candidate term=2", "INFO election won role=Leader term=2",
+                          "INFO stepped down role=Follower term=3 reason=\"higher term seen\"",
+                          "INFO vote cast candidate=c term=3"));
 }
 
 TEST_F(NodeLoggerTest, RepeatedElectionsAreLoggedAtGrowingIntervals) {
-  const auto campaign = [&](uint64_t term) {
-    Happens(ElectionStarted{Role::kPreCandidate, Term{term}, ElectionReason::kTimeout, {}});
-    Happens(RoleChanged{Role::kFollower, Role::kPreCandidate, Term{term}, RoleReason::kElectionTimeout});
-  };
-  campaign(2);
-  EXPECT_THAT(Lines(), ElementsAre(HasSubstr("pre-vote started"), HasSubstr("role changed")));
-  // Simulate four pre-votes per second for 90 seconds.
-  std::vector<std::string> lines;
-  for (int i = 1; i <= 360; ++i) {
-    After(std::chrono::milliseconds(250));
-    campaign(2);
-    for (std::string& line : Lines()) lines.push_back(std::move(line));
+  for (uint64_t term = 0; term <= 360; ++term, After(250ms))
+    Happens(ElectionStarted{Role::kCandidate, Term{term}, ElectionReason::kTimeout, {}});
+  EXPECT_THAT(Lines(), SizeIs(7)) << "logged after 0, 1, 3, 7, 15, 31 and 63 seconds";
+  Happens(LeaderChanged{"b", Term{400}});
+  Happens(ElectionStarted{Role::kCandidate, Term{401}, ElectionReason::kTimeout, "b"});
+  EXPECT_THAT(AllLines(), ElementsAre(HasSubstr("leader found"), HasSubstr("leader lost"), HasSubstr("campaigns=1 "),
+                                      HasSubstr("election started")));
+}
+
+TEST_F(NodeLoggerTest, MissingLeaderIsAWarningThatTheNextLeaderRetracts) {
+  Waits(900ms);
+  EXPECT_THAT(Lines(), IsEmpty());
+  Waits(100s);
+  Happens(LeaderChanged{"b", Term{1}});
+  EXPECT_THAT(Lines(), ElementsAre(StartsWith("WARN no leader"), StartsWith("WARN leader found")));
+}
+
+TEST_F(NodeLoggerTest, EachProblemEndsAtTheLevelOfItsWarning) {
+  const auto core = [](CoreEvent event) { return RaftEvent{Time{}, std::move(event)}; };
+  const std::pair<NodeEvent, NodeEvent> problems[] = {
+      {RepairEvent{RepairEvent::Phase::kBegun}, RepairEvent{RepairEvent::Phase::kDone}},
+      {ApplyStalled{}, ApplyResumed{}},
+      {ApplyLags{}, ApplyResumed{}},
+      {OldCopyFound{}, core(VotingRightGranted{})},
+      {DirectoryLost{"a"}, core(VotingRightGranted{})},
+      {BootstrapBlocked{}, core(LeaderChanged{"b", Term{1}})},
+      {Corruption{Corruption::Place::kState}, StateLoaded{}},
+      {Corruption{Corruption::Place::kLog}, FilesReplaced{}}};
+  for (const auto& [begin, end] : problems) {
+    Reports(begin);
+    Reports(end);
+    const std::vector<std::string> lines = Lines();
+    ASSERT_THAT(lines, SizeIs(2)) << begin.index();
+    EXPECT_EQ(lines[0].substr(0, 4), lines[1].substr(0, 4)) << lines[1];
   }
-  EXPECT_THAT(lines.size(), 2 * 6u) << "logged after 1, 3, 7, 15, 31 and 63 seconds";
-  EXPECT_THAT(lines.at(0), HasSubstr("campaigns=5 searching_ms=1000.0"));
-  EXPECT_THAT(lines.at(10), HasSubstr("campaigns=253 searching_ms=63000.0"));
-  Happens(LeaderChanged{"b", Term{2}});
-  EXPECT_THAT(Lines(), ElementsAre(HasSubstr("leader changed")));
-  campaign(3);
-  EXPECT_THAT(Lines().at(0), HasSubstr("campaigns=1")) << "a new search for a leader starts a new count";
+  Reports(StateLoaded{});
+  Happens(VotingRightGranted{});
+  EXPECT_THAT(Lines(), ElementsAre(StartsWith("INFO"))) << "there was no warning to retract";
 }
 
-TEST_F(NodeLoggerTest, ReturnToFollowerIsLoggedOnlyIfTheLogShowsAnotherRole) {
-  const auto campaign_twice_and_follow = [&] {
-    Happens(ElectionStarted{Role::kPreCandidate, Term{2}, ElectionReason::kTimeout, {}});
-    Happens(RoleChanged{Role::kFollower, Role::kPreCandidate, Term{1}, RoleReason::kElectionTimeout});
-    Happens(ElectionStarted{Role::kPreCandidate, Term{2}, ElectionReason::kTimeout, {}});
-    Happens(RoleChanged{Role::kPreCandidate, Role::kFollower, Term{2}, RoleReason::kHigherTerm});
-    return Lines();
-  };
-  EXPECT_THAT(campaign_twice_and_follow().back(), HasSubstr("to=Follower"));
-  EXPECT_THAT(campaign_twice_and_follow(), IsEmpty());
-}
-
-TEST_F(NodeLoggerTest, ElectionNamesTheSameLastLeaderAsItsPreVote) {
-  Happens(ElectionStarted{Role::kPreCandidate, Term{2}, ElectionReason::kTimeout, "b"});
-  Happens(ElectionStarted{Role::kCandidate, Term{2}, ElectionReason::kPreVoteWon, {}});
-  EXPECT_THAT(Lines(), ElementsAre(HasSubstr("last_leader=b"), HasSubstr("last_leader=b")));
+TEST_F(NodeLoggerTest, LeaderThatStepsDownRetractsItsWarningsAboutPeers) {
+  Leads(2s, false);
+  Waits(100ms);
+  EXPECT_THAT(Lines(), ElementsAre(StartsWith("WARN peer unreachable peer=c"),
+                                   StartsWith("WARN peer no longer monitored peer=c")));
 }
 
 TEST_F(NodeLoggerTest, RejectedMessagesAreLoggedPerPeerAndReason) {
@@ -169,20 +183,20 @@ TEST_F(NodeLoggerTest, RejectedVoteIsLoggedWithReasonAndLastEntries) {
                         .ours = {Term{3}, Index{20}},
                         .voted_for = {}};
   Happens(rejected);
-  EXPECT_THAT(Lines(), ElementsAre(HasSubstr("INFO a vote rejected candidate=c term=7 reason=\"its log is behind\" "
-                                             "their_last_index=10 their_last_term=2 our_last_index=20 our_last_term=3 "
-                                             "voted_for=none")));
+  EXPECT_THAT(Lines(),
+              ElementsAre(HasSubstr("INFO vote rejected candidate=c term=7 reason=\"its log is behind\" "
+                                    "their_last_index=10 their_last_term=2 our_last_index=20 our_last_term=3")));
   rejected.pre_vote = true;
   for (int i = 0; i < 100; ++i) Happens(rejected);
-  EXPECT_THAT(Lines(), ElementsAre(HasSubstr("DEBUG a pre-vote rejected candidate=c term=7")));
+  EXPECT_THAT(AllLines(), ElementsAre(HasSubstr("DEBUG pre-vote rejected candidate=c term=7")));
   After(2s);
   Happens(rejected);
-  EXPECT_THAT(Lines(), ElementsAre(HasSubstr("not_logged=99")));
+  EXPECT_THAT(AllLines(), ElementsAre(HasSubstr("not_logged=99")));
 }
 
 TEST_F(NodeLoggerTest, RejectionByPeerIsLoggedOncePerMinute) {
   for (int i = 0; i < 100; ++i) CallFails("b", PeerRejectedError("b refuses a: not among its peers"));
-  EXPECT_THAT(Lines(), ElementsAre(HasSubstr("WARN a peer rejects this node peer=b "
+  EXPECT_THAT(Lines(), ElementsAre(HasSubstr("WARN peer rejected this node peer=b "
                                              "reason=\"b refuses a: not among its peers\"")));
   After(61s);
   CallFails("b", PeerRejectedError("b rejects a: not a member of this cluster"));
@@ -201,7 +215,7 @@ TEST_F(NodeLoggerTest, LeaderLogsOneLineWhenAPeerFallsSilentAndOneWhenItReturns)
     Leads(50ms, true);
     CallFails("c", absl::DeadlineExceededError("a heartbeat from before the return"));
   }
-  EXPECT_THAT(Lines(), ElementsAre(HasSubstr("peer reachable again peer=c")));
+  EXPECT_THAT(Lines(), ElementsAre("WARN peer reachable again peer=c"));
 }
 
 TEST_F(NodeLoggerTest, FrozenLeaderDoesNotBlameItsPeers) {
@@ -211,10 +225,13 @@ TEST_F(NodeLoggerTest, FrozenLeaderDoesNotBlameItsPeers) {
   EXPECT_THAT(Lines(), IsEmpty());
 }
 
-TEST_F(NodeLoggerTest, FollowerLogsARefusedConnectionButNoTimeout) {
+TEST_F(NodeLoggerTest, NodeWithoutALeaderLogsARefusedCallAsAnEventButNoTimeoutOrCancellation) {
+  Waits(2s);
+  Lines();
   CallFails("b", absl::DeadlineExceededError("no response"));
+  CallFails("b", absl::CancelledError("the transport stopped"));
   for (int i = 0; i < 100; ++i) CallFails("c", absl::UnavailableError("connection refused"));
-  EXPECT_THAT(Lines(), ElementsAre(HasSubstr("peer unreachable peer=c")));
+  EXPECT_THAT(Lines(), ElementsAre(StartsWith("WARN call to a peer failed peer=c")));
 }
 
 TEST_F(NodeLoggerTest, FlappingPeerIsReportedOnceAndThenWithItsFinalState) {
@@ -224,7 +241,7 @@ TEST_F(NodeLoggerTest, FlappingPeerIsReportedOnceAndThenWithItsFinalState) {
   }
   EXPECT_THAT(Lines(), testing::AllOf(SizeIs(8), testing::Contains(HasSubstr("keeps failing and returning"))));
   Leads(11s, true);
-  EXPECT_THAT(Lines(), ElementsAre(HasSubstr("peer reachable again peer=c")));
+  EXPECT_THAT(Lines(), ElementsAre("WARN peer reachable again peer=c"));
 }
 
 TEST_F(NodeLoggerTest, RepeatedOutagesWithPausesAreAllLogged) {
@@ -242,9 +259,10 @@ TEST_F(NodeLoggerTest, FollowerOnALossyLinkDoesNotLogEachLossOfItsLeader) {
     Happens(ElectionStarted{Role::kPreCandidate, Term{2}, ElectionReason::kTimeout, "b"});
     Happens(LeaderChanged{"b", Term{1}});
   }
-  EXPECT_THAT(Lines(), testing::AllOf(SizeIs(12), testing::Contains(HasSubstr("the leader keeps changing"))));
+  EXPECT_THAT(Lines(),
+              testing::AllOf(SizeIs(8), testing::Contains(StartsWith("WARN this node keeps losing its leader"))));
   Leads(11s, true);
-  EXPECT_THAT(Lines(), ElementsAre(HasSubstr("leader has stopped changing")));
+  EXPECT_THAT(Lines(), ElementsAre(StartsWith("WARN this node has a stable leader again")));
 }
 
 TEST_F(NodeLoggerTest, ChangesOfLeadershipAreLoggedWhileTheLeaderFlapsButOnlyUpToACap) {
@@ -255,7 +273,7 @@ TEST_F(NodeLoggerTest, ChangesOfLeadershipAreLoggedWhileTheLeaderFlapsButOnlyUpT
       Happens(LeaderChanged{"a", Term{2}});
       Happens(RoleChanged{Role::kLeader, Role::kFollower, Term{2}, RoleReason::kHigherTerm});
       Happens(LeaderChanged{{}, Term{2}});
-      for (const std::string& line : Lines()) count += line.find("=Leader") != std::string::npos;
+      for (const std::string& line : Lines()) count += line.find(" role=") != std::string::npos;
     }
     return count;
   };
@@ -266,9 +284,8 @@ TEST_F(NodeLoggerTest, ChangesOfLeadershipAreLoggedWhileTheLeaderFlapsButOnlyUpT
 TEST_F(NodeLoggerTest, FlappingThatEndsWithoutALeaderWarnsOnce) {
   for (int i = 0; i < 10; ++i) Happens(LeaderChanged{i % 2 == 0 ? "b" : "", Term{1}});
   Lines();
-  const RaftCore leaderless({.self = "a", .peers = {"b", "c"}}, {}, /*seed=*/1, Time{});
-  for (int second = 0; second < 60; ++second, After(1s)) Steps(leaderless);
-  EXPECT_THAT(Lines(), ElementsAre(HasSubstr("WARN a this node has had no leader")));
+  Waits(60s);
+  EXPECT_THAT(Lines(), ElementsAre(StartsWith("WARN no leader")));
 }
 
 TEST_F(NodeLoggerTest, ErrorJustAfterTheReturnOfAPeerIsNoSecondOutageUnlessItLasts) {
@@ -286,25 +303,26 @@ TEST_F(NodeLoggerTest, EmptyNodeWithoutAVoteSaysWhyItWaitsUnlessItJoins) {
   Wal::OpenResult opened;
   opened.hard_state.may_vote = false;
   Recovers(opened);
-  EXPECT_THAT(Lines(), ElementsAre(HasSubstr("recovered"), HasSubstr("earlier start with join")));
+  EXPECT_THAT(Lines(), ElementsAre(HasSubstr("earlier start with join")));
   NodeLogger(log(), {.joins = true}).OnRecovered(opened, {});
   opened.base = {Term{3}, Index{17}};
   Recovers(opened);
-  EXPECT_THAT(Lines(), SizeIs(2));
+  EXPECT_THAT(Lines(), ElementsAre(StartsWith("INFO recovered")));
 }
 
 TEST_F(NodeLoggerTest, OverloadIsLoggedOncePerMinute) {
   for (int second = 0; second < 100; ++second, After(1s)) {
     Happens(CommitAdvanced{});
-    Refuses({1300, 2ms});
+    Reports(Overloaded{1300, 2ms});
   }
   EXPECT_THAT(Lines(), ElementsAre(HasSubstr("waiting_entries=1300 us_per_entry=2000"), HasSubstr("overloaded")));
 }
 
 TEST_F(NodeLoggerTest, CampaignAfterACrashOfTheLeaderIsNotCalledATimeout) {
+  Happens(LeaderChanged{"b", Term{1}});
   Happens(ElectionStarted{Role::kPreCandidate, Term{2}, ElectionReason::kLeaderFailureSuspected, "b"});
   Happens(RoleChanged{Role::kFollower, Role::kPreCandidate, Term{1}, RoleReason::kElectionTimeout});
-  EXPECT_THAT(Lines(), ElementsAre(HasSubstr("seems to have stopped"), HasSubstr("seems to have stopped")));
+  EXPECT_THAT(Lines(), ElementsAre(HasSubstr("leader found"), HasSubstr("seems to have stopped")));
 }
 
 TEST_F(NodeLoggerTest, ConfigurationThatTheNodeStartedWithIsNoChange) {
