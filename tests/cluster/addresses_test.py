@@ -14,7 +14,7 @@ HTTP_PEERS = USUAL[1]
 class Addresses(Machines):
     def test_name_that_leads_to_loopback_causes_a_warning(self):
         for i, host in enumerate(["myself", "localhost", "machine3"], 1):
-            self.start(i, host=host)
+            self.start(i, "-log-level=debug", host=host)
             self.wait_for(lambda: "serving" in self.log(i))
         self.assertRegex(self.log(1), "leads to loopback.* for=peers .*address=127.0.1.1:7001")
         self.assertRegex(self.log(1), "leads to loopback.* for=clients .*address=127.0.1.1:8001")

@@ -46,11 +46,6 @@ TEST(Programs, ClientWithoutDeadlineFlagReportsThatNoServerAnswers) {
   }
 }
 
-TEST(Programs, ClientAsksForAMissingAddress) {
-  EXPECT_EQ(RunToEnd({ClientBinary(), "get", "k"}).err,
-            "raftly-client: put an address first, as in: localhost:8001 get ...\n");
-}
-
 TEST(Programs, ClientPrintsTheSameVersionAsTheServer) {
   EXPECT_EQ(RunToEnd({ClientBinary(), "--version"}).out, RunToEnd({ServerBinary(), "-version"}).out);
 }

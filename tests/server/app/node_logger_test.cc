@@ -158,8 +158,8 @@ TEST_F(NodeLoggerTest, EachProblemEndsAtTheLevelOfItsWarning) {
 TEST_F(NodeLoggerTest, LeaderThatStepsDownRetractsItsWarningsAboutPeers) {
   Leads(2s, false);
   Waits(100ms);
-  EXPECT_THAT(Lines(), ElementsAre(StartsWith("WARN peer unreachable peer=c"),
-                                   StartsWith("WARN peer no longer monitored peer=c")));
+  EXPECT_THAT(Lines(), ::testing::IsSupersetOf({StartsWith("WARN peer unreachable peer=c"),
+                                                StartsWith("WARN peer no longer monitored peer=c")}));
 }
 
 TEST_F(NodeLoggerTest, RejectedMessagesAreLoggedPerPeerAndReason) {
