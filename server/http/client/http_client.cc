@@ -2,11 +2,26 @@
 
 #include <httplib.h>
 
+#include <cstdlib>
+
 #include "absl/strings/str_cat.h"
 #include "base/json.h"
 #include "server/http/client/httplib_versions.h"
 
 namespace raftly {
+namespace {
+
+// Parsing the operating system's file of authorities takes about 60 ms of CPU time.
+const STACK_OF(X509) * AuthoritiesOfSystem() {
+  static const STACK_OF(X509)* const authorities = [] {
+    const std::unique_ptr<X509_STORE, decltype(&X509_STORE_free)> store(X509_STORE_new(), X509_STORE_free);
+    X509_STORE_set_default_paths(store.get());
+    return X509_STORE_get1_all_certs(store.get());
+  }();
+  return authorities;
+}
+
+}  // namespace
 
 absl::StatusOr<std::unique_ptr<httplib::Client>> NewHttpClient(const Address& server, const TlsMaterial* tls) {
   const Address address{server.host.empty() ? "localhost" : server.host, server.port};
@@ -17,6 +32,17 @@ absl::StatusOr<std::unique_ptr<httplib::Client>> NewHttpClient(const Address& se
   SkipOwnHostNameCheck(*client);
   ExpectHostName(SslContextOf(*client), address.host);
   if (auto status = ConfigureSslContext(SslContextOf(*client), *tls, {}); !status.ok()) return status;
+  return client;
+}
+
+absl::StatusOr<std::unique_ptr<httplib::Client>> NewPeerHttpClient(const Address& server, const TlsMaterial* tls) {
+  auto client = NewHttpClient(server, tls);
+  if (!client.ok() || tls == nullptr) return client;
+  for (int i = 0; i < sk_X509_num(AuthoritiesOfSystem()); ++i)
+    X509_STORE_add_cert(SSL_CTX_get_cert_store(SslContextOf(**client)), sk_X509_value(AuthoritiesOfSystem(), i));
+  // Given a directory, httplib does not read the system's file.
+  const char* const directory = std::getenv(X509_get_default_cert_dir_env());
+  (*client)->set_ca_cert_path("", directory != nullptr ? directory : X509_get_default_cert_dir());
   return client;
 }
 
