@@ -2,8 +2,8 @@
 include(CMakePackageConfigHelpers)
 include(${CMAKE_CURRENT_LIST_DIR}/pkg_config.cmake)
 
-# raftly_collect(<target>) prepends the target and those of Raftly's targets that it links to the list `parts`, in the
-# order that a linker needs. It appends the libraries of other projects to the list `foreign`.
+# raftly_collect(<target>) adds the target and those of Raftly's targets that it links to the list `parts`. It
+# appends the libraries of other projects to the list `foreign`.
 function(raftly_collect target)
   get_property(links TARGET ${target} PROPERTY INTERFACE_LINK_LIBRARIES)
   list(FILTER links EXCLUDE REGEX "BUILD_INTERFACE")
@@ -25,16 +25,22 @@ function(raftly_export component target module description)
     return()
   endif()
   add_library(raftly::${component} ALIAS ${target})
-  set_target_properties(${target} PROPERTIES EXPORT_NAME ${component})
-  if(PROJECT_IS_TOP_LEVEL)
-    set(parts "")
-    set(foreign "")
-    raftly_collect(${target})
-    raftly_install_pkg_config(${module} "${description}" "${parts}" "${foreign}")
-    set(exported_targets ${exported_targets} ${parts} PARENT_SCOPE)
+  if(NOT PROJECT_IS_TOP_LEVEL)
+    return()
   endif()
+  set(parts "")
+  set(foreign "")
+  raftly_collect(${target})
+  list(REMOVE_DUPLICATES foreign)
+  raftly_install_pkg_config(${module} "${description}" "${foreign}")
+  add_library(installed_${component} INTERFACE)
+  set_target_properties(installed_${component} PROPERTIES EXPORT_NAME ${component})
+  target_link_libraries(installed_${component} INTERFACE library ${foreign})
+  set(exported_targets ${exported_targets} installed_${component} PARENT_SCOPE)
+  set(archived_parts ${archived_parts} ${parts} PARENT_SCOPE)
 endfunction()
 
+set(archived_parts "")
 set(exported_targets "")
 raftly_export(node raftly_library raftly "Replicates a state machine with Raft")
 raftly_export(core raftly_core raftly-core "The Raft protocol without threads or I/O")
@@ -46,11 +52,23 @@ if(NOT PROJECT_IS_TOP_LEVEL)
   return()
 endif()
 
-list(REMOVE_DUPLICATES exported_targets)
-install(TARGETS ${exported_targets} EXPORT raftly ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR}/raftly COMPONENT library)
+# All components are installed as one archive. A linker takes only the objects that a program uses, so the core and the
+# simulator still need no gRPC.
+add_library(library STATIC)
+set_target_properties(library PROPERTIES OUTPUT_NAME raftly EXPORT_NAME archive LINKER_LANGUAGE CXX
+                                         DISABLE_PRECOMPILE_HEADERS ON)
+target_link_libraries(library INTERFACE raftly_options)
+list(REMOVE_DUPLICATES archived_parts)
+foreach(part IN LISTS archived_parts)
+  get_target_property(type ${part} TYPE)
+  if(type STREQUAL STATIC_LIBRARY)
+    target_sources(library PRIVATE $<TARGET_OBJECTS:${part}>)
+  endif()
+endforeach()
+
+install(TARGETS library raftly_options ${exported_targets} EXPORT raftly COMPONENT library)
 install(DIRECTORY include/raftly DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} COMPONENT library FILES_MATCHING PATTERN *.h)
-add_custom_target(library)
-add_dependencies(library ${exported_targets})
+install(FILES LICENSE THIRD_PARTY_NOTICES DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT library)
 
 # Until version 1.0, the C++ interfaces may change with each minor version.
 write_basic_package_version_file(raftly-config-version.cmake COMPATIBILITY SameMinorVersion)

@@ -8,19 +8,11 @@ set(module_of_OpenSSL::SSL openssl)
 set(module_of_protobuf::libprotobuf protobuf)
 set(module_of_ZLIB::ZLIB zlib)
 
-# Installs <module>.pc. `parts` lists Raftly's targets in link order, and `foreign` the targets of other projects.
-function(raftly_install_pkg_config module description parts foreign)
-  set(libs "")
-  foreach(part IN LISTS parts)
-    get_target_property(type ${part} TYPE)
-    if(type STREQUAL STATIC_LIBRARY)
-      string(APPEND libs " -l${part}")
-    endif()
-  endforeach()
-
-  # Raftly's libraries are static, so their users must link everything that they need: nothing is in Requires.private.
+# Installs <module>.pc. `foreign` lists the targets of other projects that the component needs.
+function(raftly_install_pkg_config module description foreign)
+  set(libs " -lraftly")
+  # Raftly's library is static, so its users must link everything that it needs: nothing is in Requires.private.
   set(requires "")
-  list(REMOVE_DUPLICATES foreign)
   foreach(library IN LISTS foreign)
     if(library MATCHES "^absl::(.*)")
       string(APPEND requires " absl_${CMAKE_MATCH_1}")
@@ -37,7 +29,7 @@ function(raftly_install_pkg_config module description parts foreign)
   file(RELATIVE_PATH includedir ${CMAKE_INSTALL_FULL_LIBDIR}/pkgconfig ${CMAKE_INSTALL_FULL_INCLUDEDIR})
   set(file ${PROJECT_BINARY_DIR}/pkgconfig/${module}.pc)
   file(CONFIGURE OUTPUT ${file} @ONLY CONTENT [[
-libdir=${pcfiledir}/../raftly
+libdir=${pcfiledir}/..
 includedir=${pcfiledir}/@includedir@
 
 Name: @module@
