@@ -1,12 +1,14 @@
 #include "library/host.h"
 
 #include <algorithm>
+#include <future>
 #include <set>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "library/randomness.h"
 #include "raft/env/posix_files.h"
+#include "raft/node/graceful_stop.h"
 #include "raft/storage/member_addresses.h"
 #include "raft/storage/node_id.h"
 
@@ -70,6 +72,8 @@ absl::Status CheckOptions(const NodeOptions& options) {
   if (options.heartbeat <= Duration(0) || options.heartbeat >= options.election_timeout)
     return WrongOption("heartbeat", "it must be positive, and shorter than election_timeout");
   if (options.election_timeout > std::chrono::hours(1)) return WrongOption("election_timeout", "the limit is one hour");
+  if (options.tick_interval <= Duration(0) || options.tick_interval > std::chrono::hours(24))
+    return WrongOption("tick_interval", "it must be positive, and at most one day");
   if (options.scrub_interval < Duration(0)) return WrongOption("scrub_interval", "it is negative");
   if (options.remembered_requests == 0) return WrongOption("remembered_requests", "it must be at least 1");
   return absl::OkStatus();
@@ -77,6 +81,7 @@ absl::Status CheckOptions(const NodeOptions& options) {
 
 NodeConfig MakeNodeConfig(const NodeOptions& options) {
   NodeConfig config;
+  config.application = options.application;
   config.data_dir = options.directory;
   config.core.self = options.id;
   config.fresh_ids = {.incarnation = NewUniqueId(), .cluster_id = NewUniqueId()};
@@ -101,6 +106,17 @@ NodeConfig MakeNodeConfig(const NodeOptions& options) {
   if (options.snapshot_log_bytes > 0)
     config.wal.segment_bytes = std::clamp(options.snapshot_log_bytes / 4, uint64_t{1} << 20, config.wal.segment_bytes);
   return config;
+}
+
+void PrepareToStop(RaftNode& node, EventLoop& loop, const Logger& log) {
+  std::promise<absl::Status> promise;
+  std::future<absl::Status> result = promise.get_future();
+  PrepareToStop(node, loop,
+                [promise = std::move(promise)](absl::Status status) mutable { promise.set_value(std::move(status)); });
+  if (const absl::Status transfer = result.get(); !transfer.ok()) {
+    log.Warn("leadership transfer before the shutdown failed: the cluster has to elect a leader",
+             {{"reason", std::string(transfer.message())}});
+  }
 }
 
 NodeHost::NodeHost(const NodeOptions& options, const Logger& log, std::shared_ptr<PeerCredentials> credentials,

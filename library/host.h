@@ -10,7 +10,7 @@
 #include "library/logging/log.h"
 #include "raft/env/files.h"
 #include "raft/env/node_threads.h"
-#include "raft/node/node_config.h"
+#include "raft/node/raft_node.h"
 #include "raftly/options.h"
 #include "transport/grpc/grpc_transport.h"
 
@@ -29,6 +29,8 @@ inline AddressForm AddressFormOf(const NodeOptions& options) {
 void LogListening(const Logger& log, const char* callers, const Address& wanted, const std::vector<Address>& bound);
 // Switches on everything that a cluster needs in production.
 NodeConfig MakeNodeConfig(const NodeOptions& options);
+// Calls the function of raft/node/graceful_stop.h, waits for it, and logs a failed transfer.
+void PrepareToStop(RaftNode& node, EventLoop& loop, const Logger& log);
 
 class NodeHost {
  public:

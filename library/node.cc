@@ -23,6 +23,7 @@
 #include "raft/membership/membership_steps.h"
 #include "raft/node/change_checks.h"
 #include "raft/node/joiner.h"
+#include "raft/node/ticker.h"
 #include "raft/state/errors.h"
 #include "raft/storage/node_id.h"
 #include "raft/storage/partial_backup.h"
@@ -34,7 +35,6 @@ namespace {
 
 constexpr Duration kRetryPause = std::chrono::milliseconds(20);
 constexpr Duration kMetricsInterval = std::chrono::seconds(1);
-constexpr Duration kHandOverTimeout = std::chrono::milliseconds(1500);
 constexpr Duration kSlowStop = std::chrono::seconds(5);
 constexpr int kMaxQueuedLogLines = 10'000;
 
@@ -228,7 +228,6 @@ class RunningNode final : public Node, private NodeObserver {
   Logger::Sink LogSink();
   void Lead(Term term, std::stop_token lost);
   void ReportMetrics();
-  void HandOver();
   EventLoop& loop() { return host_.threads().loop; }
 
   const NodeOptions options_;
@@ -256,6 +255,7 @@ class RunningNode final : public Node, private NodeObserver {
   OpenRequests requests_{loop()};
   std::unique_ptr<FileLock> state_lock_;
   const std::unique_ptr<Adapter> machine_;
+  std::optional<Ticker> ticker_;
   std::unique_ptr<RaftNode> raft_;  // created when the state machine is open
   std::unique_ptr<Joiner> joiner_;
   bool started_ = false;
@@ -298,7 +298,7 @@ absl::Status RunningNode::Open() {
   raft_ = std::make_unique<RaftNode>(MakeNodeConfig(options_), host_.EnvironmentWith(host_.transport()), *machine_,
                                      &observers_);
   if (options_.join) {
-    Joiner::Config config{options_.id, options_.directory, options_.members};
+    Joiner::Config config{options_.id, options_.directory, options_.members, options_.application};
     config.on_refusal = [this](const NodeId& asked, const std::string& reason) {
       log_.Warn("not a member of the cluster yet: retrying to join", {{"cluster", asked}, {"reason", reason}});
     };
@@ -315,6 +315,7 @@ absl::Status RunningNode::Open() {
     file_watch_->Start();
   }
   if (joiner_ != nullptr) joiner_->Start();
+  ticker_.emplace(*raft_, *machine_, loop(), options_.tick_interval).Start();
   if (options_.on_metrics) callbacks_.Post([this] { ReportMetrics(); });
   return absl::OkStatus();
 }
@@ -323,7 +324,8 @@ RunningNode::~RunningNode() {
   RAFTLY_CHECK(owner_of_thread != this, "a node cannot be destroyed by its own callback or state machine");
   file_watch_.reset();
   leadership_.Stop();
-  if (started_) HandOver();
+  if (joiner_ != nullptr) joiner_->Stop();
+  if (started_ && status().error.ok()) PrepareToStop(*raft_, loop(), log_);
   requests_.Close(absl::UnavailableError("the node has stopped"));
   // The timer is dropped when the loop stops.
   std::atomic<bool> was_slow = false;
@@ -338,12 +340,6 @@ RunningNode::~RunningNode() {
   host_.threads().Stop();
   if (was_slow) log_.Warn("the node has stopped");
   callbacks_.Stop();
-}
-
-// Spares the cluster an election timeout.
-void RunningNode::HandOver() {
-  const Status now = status();
-  if (now.role == Role::kLeader && now.members.size() > 1) TransferLeadership({}, kHandOverTimeout).IgnoreError();
 }
 
 // Stops the node for good. RaftNode then reports a FatalError, which is logged.
@@ -429,7 +425,7 @@ void RunningNode::Lead(Term term, std::stop_token lost) {
 void RunningNode::ReportMetrics() {
   std::map<std::string, double> metrics = counters_.Collect(status(), raft_->status());
   if (certificates_ != nullptr)
-    metrics["raft_certificate_expires_in_seconds"] =
+    metrics["raftly_certificate_expires_in_seconds"] =
         static_cast<double>(certificates_->expires_at_ms() - WallClockMs()) / 1000;
   Tolerate(CallUserCode("on_metrics", [&] { options_.on_metrics(metrics); }));
   callbacks_.PostAt(callbacks_.Now() + kMetricsInterval, [this] { ReportMetrics(); });

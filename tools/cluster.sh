@@ -211,13 +211,24 @@ stop_and_exit() {
   exit "$result"
 }
 
+# ask NUMBER COMMAND... runs a command of raftly-client at a node.
+ask() {
+  local access=()
+  [[ -z $tls ]] || access=(-ca "$secrets/ca.crt" -token-file "$secrets/all.token")
+  "$client" "${access[@]}" -deadline 1 "$scheme://$host:$((8000 + $1))" "${@:2}" 2>/dev/null
+}
+is_new() { [[ -n $contact ]] && ! is_member "$1"; }
+
+# A node that was removed, and has kept its data, does not join again by itself.
+add_if_removed() {
+  is_new "$1" && [[ -n $(members_in "${report[$1]:-}") ]] || return 0
+  ask "$contact" member add "node$1" "$peer_host:$((7000 + $1))" "$peer_host:$((8000 + $1))" >/dev/null
+}
+
 # is_ready NUMBER succeeds if a node answers /readyz. A node that joins an existing cluster must also be a voter.
 is_ready() {
-  local url=$scheme://$host:$((8000 + $1)) access=()
-  "$server" -health-check "$url/readyz" "${trust[@]}" 2>/dev/null || return 1
-  [[ -n $contact ]] && ! is_member "$1" || return 0
-  [[ -z $tls ]] || access=(-ca "$secrets/ca.crt" -token-file "$secrets/read.token")
-  [[ $("$client" "${access[@]}" "$url" member list 2>/dev/null) =~ node$1\ +voter ]]
+  "$server" -health-check "$scheme://$host:$((8000 + $1))/readyz" "${trust[@]}" 2>/dev/null || return 1
+  ! is_new "$1" || [[ $(ask "$1" member list) =~ node$1\ +voter ]]
 }
 
 await_ready() {
@@ -233,6 +244,7 @@ await_ready() {
       show_problems $i 2
       next_report=$((SECONDS + 60))
     else
+      add_if_removed $i
       sleep 0.1
     fi
   done
@@ -275,7 +287,7 @@ move_to_host
 
 trap 'stopping=1' INT TERM HUP PIPE
 for ((i = 1; i <= nodes; i++)); do
-  [[ -z $contact ]] || is_member $i || echo "Adding node$i to the cluster."
+  ! is_new $i || echo "Adding node$i to the cluster."
   start_node $i
 done
 await_ready

@@ -107,13 +107,19 @@ absl::Status CheckedMachine::Sync() {
   return Require(Interruptible("Sync", kCrashesInSync, [&] { return machine_.Sync(); }));
 }
 
+absl::StatusOr<std::optional<std::string>> CheckedMachine::Tick(Duration elapsed) const {
+  absl::StatusOr<std::optional<std::string>> command = machine_.Tick(elapsed);
+  Require(command.status()).IgnoreError();
+  return command;
+}
+
 absl::Status CheckedMachine::Interruptible(const char* method, uint32_t crash_permille,
                                            absl::FunctionRef<absl::Status()> call) {
   return storage_ == nullptr ? call() : storage_->Run(method, may_crash_() ? crash_permille : 0, call);
 }
 
 // The simulated files of a state machine fail only in a crash.
-absl::Status CheckedMachine::Require(absl::Status status) {
+absl::Status CheckedMachine::Require(absl::Status status) const {
   if (!status.ok() && !crashed())
     report_violation_({.kind = Violation::kStateMachineFailed, .node = node_, .detail = std::string(status.message())});
   return status;

@@ -41,6 +41,7 @@ class CheckedMachine : public RawStateMachine {
   std::string Apply(const Entry& entry) override { return machine_.Apply(entry); }
   absl::Status ApplyBatch(std::span<const Entry> entries, std::span<std::string> results) override;
   std::optional<uint64_t> running_digest() const override { return machine_.running_digest(); }
+  absl::StatusOr<std::optional<std::string>> Tick(Duration elapsed) const override;
   uint64_t memory_bytes() const override { return machine_.memory_bytes(); }
   bool FreesSpace(std::string_view command) const override { return machine_.FreesSpace(command); }
   Format format() const override { return machine_.format(); }
@@ -55,7 +56,7 @@ class CheckedMachine : public RawStateMachine {
   class Importer;
 
   absl::Status Interruptible(const char* method, uint32_t crash_permille, absl::FunctionRef<absl::Status()> call);
-  absl::Status Require(absl::Status status);
+  absl::Status Require(absl::Status status) const;
 
   RawStateMachine& machine_;
   const NodeId node_;

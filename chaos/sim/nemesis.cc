@@ -223,7 +223,17 @@ void Nemesis::Inject(Fault fault) {
     }
     case Fault::kCutDataChannel:
       return CutDataChannel(LeaderOrAny());
+    case Fault::kCleanStop:
+      return StopCleanly(LeaderOrAny());
   }
+}
+
+// Restarts a node as in a rolling upgrade: only while all others are healthy.
+void Nemesis::StopCleanly(int node) {
+  for (int other = 0; other < cluster_.size(); ++other) {
+    if (cluster_.is_deployed(other) && (!cluster_.IsHealthy(other) || !cluster_.status(other).ready)) return;
+  }
+  cluster_.Stop(node, [this, node] { Restart(node, stopped_ ? Duration(0) : RandomFaultDuration()); });
 }
 
 int Nemesis::AnyNode() {

@@ -46,6 +46,7 @@ class Nemesis {
   void Partition();
   void CutOneWay();
   void CutDataChannel(int node);
+  void StopCleanly(int node);
   void BeginFlapping(int from, int to, int times);
   void Flap(int from, int to, int times);
   void DegradeLinks();

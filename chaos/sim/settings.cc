@@ -37,7 +37,8 @@ constexpr std::array<std::string_view, kFaultKinds> kFaultNames = {"isolate",
                                                                    "damage-everywhere",
                                                                    "memory-flip",
                                                                    "latent-damage",
-                                                                   "cut-data-channel"};
+                                                                   "cut-data-channel",
+                                                                   "clean-stop"};
 
 // The share of seeds that run a simplified three-node simulation, which finds basic bugs in less CPU time (see
 // README.md).

@@ -67,8 +67,9 @@ enum class Fault {
   kMemoryFlip,
   kLatentDamage,  // a file is damaged while the node keeps running
   kCutDataChannel,
+  kCleanStop,  // no seed chooses it; nodes also stop cleanly before some damage
 };
-inline constexpr int kFaultKinds = static_cast<int>(Fault::kCutDataChannel) + 1;
+inline constexpr int kFaultKinds = static_cast<int>(Fault::kCleanStop) + 1;
 std::string ToString(Fault fault);
 
 // The moment at which a client begins an operation. The moment and the client also determine what the operation does.

@@ -10,6 +10,7 @@
 #include "chaos/sim/stray_node.h"
 #include "raft/adapter/envelope.h"
 #include "raft/adapter/user_code_error.h"
+#include "raft/node/graceful_stop.h"
 #include "raft/repair/directory_report.h"
 #include "raft/state/errors.h"
 #include "raft/storage/wal/log_end.h"
@@ -147,6 +148,7 @@ void SimCluster::Start(int node) {
     const absl::Status started = opened.ok() ? machine.run->node->Start() : opened;
     if (started.ok()) {
       if (machine.joins || machine.lost_directory) StartJoiner(*machine.run);
+      if (has_request_ids(node)) machine.run->StartTicker(application_.Options().tick_interval);
       NotifyProcessEvent(node, SimObserver::Process::kStarted);
       return LogTrace(absl::StrCat(ids_[node], " starts", machine.lost_directory ? " with a new data directory" : ""));
     }
@@ -186,12 +188,19 @@ void SimCluster::Stop(int node, std::function<void()> stopped) {
   LogTrace(absl::StrCat(ids_[node], " shuts down"));
   run.stopping = true;
   if (run.joiner) run.joiner->Stop();
-  run.node->Stop([this, &run, stopped = std::move(stopped)] {
+  const auto on_stopped = [this, &run, stopped = std::move(stopped)] {
     if (!run.alive) return;
     scheduler_.At(scheduler_.now(), kEnvironment, [this, &run, stopped] {
       if (!run.alive) return;
       Crash(run.index, SimDisk::Crash::kProcess);
       stopped();
+    });
+  };
+  // A leadership transfer interrupts commits.
+  if (node == leader()) Disturb(node);
+  PrepareToStop(*run.node, run.loop, [this, &run, on_stopped](const absl::Status&) {
+    scheduler_.At(scheduler_.now(), kEnvironment, [&run, on_stopped] {
+      if (run.alive) run.node->Stop(on_stopped);
     });
   });
 }

@@ -9,6 +9,7 @@
 #include "chaos/checkers/checked_machine.h"
 #include "chaos/sim/sim_cluster.h"
 #include "raft/node/joiner.h"
+#include "raft/node/ticker.h"
 #include "transport/network_proxy.h"
 
 namespace raftly {
@@ -92,6 +93,8 @@ struct SimCluster::NodeRun {
   // Opens the files of a state machine that has some, and checks them. Returns `checked_machine`.
   CheckedMachine& OpenMachine(SimCluster& cluster);
 
+  void StartTicker(Duration interval) { ticker.emplace(*node, checked_machine, loop, interval).Start(); }
+
   std::array<SimExecutor*, 4> executors() { return {&loop, &disk, &snapshots, &apply}; }
   Environment environment(uint64_t seed = 0) { return {loop, disk, snapshots, apply, *files, tap, seed}; }
   // Runs the remaining tasks of a dead node, so that its pending requests complete, and destroys the RaftNode. Keeps
@@ -121,6 +124,7 @@ struct SimCluster::NodeRun {
   InMemTransport transport;
   NetworkProxy proxy;
   Tap tap;
+  std::optional<Ticker> ticker;
   std::unique_ptr<RaftNode> node;
   std::optional<Joiner> joiner;
   std::shared_ptr<void> background_work;  // the result of Application::StartBackgroundWork

@@ -37,6 +37,7 @@ retry_request() {
   local what=$1 answer last_logged=
   shift
   until answer=$(cluster "$@"); do
+    kill -0 $$ 2>/dev/null || return 0
     [[ $answer == "$last_logged" ]] || say "$what: $answer"
     last_logged=$answer
     sleep 1
@@ -84,13 +85,13 @@ begin() {
 }
 
 # Adds this node to the cluster. Uses its DNS name, because the IP addresses of pods change. If the node is already a
-# member but has lost its data, asks the cluster to replace that member with this empty node.
+# member but has lost its data, asks the cluster to replace that member with this empty node. A node that was scaled
+# away and has kept its data depends on this function, because -join does not add it again.
 enrol() {
   local ours answer last_logged=
   ours="{\"id\":\"$ID\",\"grpc\":\"${GRPC//@/$ordinal}\",\"http\":\"${HTTP//@/$ordinal}\"}"
   until answer=$(members); do
-    # A node that already has data must not wait for the cluster, which may need this node's vote to elect a leader.
-    ! has_data || return 0
+    kill -0 $$ 2>/dev/null || return 0
     [[ $answer == "$last_logged" ]] || say "waiting for a cluster at $JOIN: $answer"
     last_logged=$answer
     sleep 1
@@ -107,7 +108,8 @@ start() {
   local state=existing mode=(-join="$JOIN" ${TOKEN:+-join-token-file="$TOKEN"})
   if has_data; then mark_again >/dev/null 2>&1 & fi
   if [[ ! -e $DATA/begins && $ordinal == 0 ]] && ! has_data && ! members >/dev/null && ! begun; then begin; fi
-  if [[ -e $DATA/begins ]]; then mode=(); else enrol; fi
+  # A node that has data must not wait for the cluster, which may need this node's vote to elect a leader.
+  if [[ -e $DATA/begins ]]; then mode=(); elif has_data; then enrol & else enrol; fi
   if [[ -e $DATA/begins ]] && ! has_data; then state=new; fi
   # shellcheck disable=SC2086  # FLAGS is unquoted on purpose, to split it into arguments
   exec raftly-server -id="$ID" -grpc-addr="${LISTEN_GRPC:-:7001}" -http-addr="${LISTEN_HTTP:-:8001}" -data-dir="$DATA" \

@@ -142,6 +142,19 @@ begin_pod 2
 await has_members 2 '0 1 2'
 await holds 2
 
+echo 'also if the cluster responds only after the pod has started'
+scale 2
+end_pod 2
+crash 0
+crash 1
+scale 3
+begin_pod 2
+await logged 2 'waiting for a cluster'
+begin_pod 0
+begin_pod 1
+await has_members 0 '0 1 2'
+await is_ready 2
+
 echo 'a node that lost its volume is replaced under its id'
 before=$(ask 0 /api/cluster/members | grep -o '"id":"raftly-1"[^}]*"incarnation":"[^"]*"')
 crash 1

@@ -31,7 +31,8 @@ struct NodeOptions {
   NodeId id = {};
   // The directory for the log, the snapshots and the files of a DiskStateMachine. The node creates and locks it.
   std::string directory = {};
-  // A name for the application, such as "counter". A node refuses the directories and snapshots of other applications.
+  // A name for the application, such as "counter". A node refuses the nodes, directories and snapshots of other
+  // applications.
   std::string application = {};
   // The address of each member as "host:port", including this node. All initial members must pass the same map.
   // Later starts take the other members from the log. A node that has bootstrapped its cluster alone refuses to start
@@ -55,6 +56,8 @@ struct NodeOptions {
   Duration election_timeout = std::chrono::milliseconds(150);
   // A leader contacts each member at least this often. It must be shorter than the election timeout.
   Duration heartbeat = std::chrono::milliseconds(50);
+  // The pause between two calls of StateMachine::Tick on the leader. It must be positive.
+  Duration tick_interval = std::chrono::seconds(1);
   // The node compacts its log whenever it has grown by this many bytes (§7). With 0, the log grows forever.
   uint64_t snapshot_log_bytes = uint64_t{64} << 20;
   // The node keeps this many bytes of the compacted log, so that a slightly late follower needs no snapshot.
@@ -73,11 +76,12 @@ struct NodeOptions {
   LogLevel log_level = LogLevel::kWarn;
   // Receives each event as "message key=value ...", on the callback thread. By default, events go to standard error.
   std::function<void(LogLevel, const std::string& line)> log = nullptr;
-  // Receives the node's counters and gauges once per second, on the callback thread. The names follow the conventions
-  // of Prometheus, for example "raft_commit_index" and "raft_proposals_total".
+  // Receives the node's counters and gauges once per second, on the callback thread. The keys are in Prometheus's
+  // format, and are those of raftly-server where it has the same metric: raftly_proposals_total{outcome="committed"}.
   std::function<void(const std::map<std::string, double>& metrics)> on_metrics = nullptr;
   // Runs when this node leads, and its state contains all commands of earlier leaders (§8). The function has a thread
   // of its own, and may use the blocking methods of the node. It must return once `lost` requests a stop.
+  // For a timer, prefer StateMachine::Tick, which the simulator can test.
   //
   // Another node may lead before this one notices. So pass `term` as ProposeOptions::only_in_term.
   std::function<void(Node& node, Term term, std::stop_token lost)> on_leading = nullptr;

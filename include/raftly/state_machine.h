@@ -18,6 +18,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -26,14 +27,24 @@
 #include "absl/functional/any_invocable.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "raftly/time.h"
 #include "raftly/types.h"
 
 namespace raftly {
 
-// The common base of the two kinds of state machine. It has no methods.
+// The common base of the two kinds of state machine.
 class StateMachine {
  public:
   virtual ~StateMachine() = default;
+
+  // A timer for the leader, for example to expire sessions. Runs once per NodeOptions::tick_interval while this node
+  // leads and its state contains all commands of earlier leaders (§8). Returns a command to propose, or nullopt. The
+  // command is executed under this leadership or not at all. The simulator runs this method too.
+  //
+  // `elapsed` is the time since the previous call, or since its command has got a result. It leaves out elections and
+  // pauses of the process, so its sum over all nodes is never more than the true time. But some of it may have passed
+  // before a command that is applied just before this one.
+  virtual std::optional<std::string> Tick(Duration /*elapsed*/) const { return std::nullopt; }
 
   // Tells the two kinds apart, also in a program without RTTI.
   friend bool IsOnDisk(const StateMachine& machine) { return machine.is_on_disk_; }

@@ -402,8 +402,15 @@ void NodeLogger::LogEvent(const VotingRightGranted& event) {
 }
 
 void NodeLogger::LogEvent(const RemovalLearned& event) {
-  log_.Warn("this node was removed from the cluster",
-            {{"peer", event.from}, {"configuration_index", Number(event.configuration)}});
+  const Members members = members_.value_or(Members{});
+  const auto& addresses = members.nodes.contains(advice_.self) ? members.nodes : advice_.given;
+  Remedy addition =
+      ReplaceByItself(members, advice_.self, addresses.contains(advice_.self) ? addresses.at(advice_.self) : Member{});
+  addition.kind = Remedy::Kind::kAdd;
+  log_.Warn("this node was removed from the cluster, and stays out unless you add it again",
+            {{"peer", event.from},
+             {"configuration_index", Number(event.configuration)},
+             advice_.describe(addition, members)});
 }
 
 void NodeLogger::LogEvent(const MessageRejected& event) {

@@ -103,6 +103,15 @@ class PlannedBatch final : public Batch {
   bool has_shown_records_ = false;
 };
 
+// Adds to an error of Apply which commands may have caused it.
+absl::Status WithIndexes(const absl::Status& error, std::span<const Batch::Command> commands) {
+  if (commands.empty()) return error;
+  const Index first = commands.front().index, last = commands.back().index;
+  return UserCodeError(first == last ? absl::StrCat(error.message(), " (the command at index ", first.value, ")")
+                                     : absl::StrCat(error.message(), " (the commands at indexes ", first.value, " to ",
+                                                    last.value, ")"));
+}
+
 class FailedExporter : public StateExporter {
  public:
   explicit FailedExporter(absl::Status why) : why_(std::move(why)) {}
@@ -126,6 +135,12 @@ class BaseAdapter : public Adapter {
     std::string response;
     const absl::Status status = ApplyBatch({&entry, 1}, {&response, 1});
     return status.ok() ? response : status.ToString();
+  }
+  absl::StatusOr<std::optional<std::string>> Tick(Duration elapsed) const override {
+    std::optional<std::string> command;
+    if (absl::Status status = CallUserCode("Tick", [&] { command = machine_->Tick(elapsed); }); !status.ok())
+      return status;
+    return command;
   }
 
  protected:
@@ -156,7 +171,8 @@ class MemoryAdapter final : public BaseAdapter<MemoryStateMachine> {
     absl::Status status = CallUserCode("Apply", [&] {
       for (Batch::Command& command : batch.commands()) command.result = machine_->Apply(command.data);
     });
-    if (status.ok()) batch.Respond(responses);
+    if (!status.ok()) return WithIndexes(status, batch.commands());
+    batch.Respond(responses);
     return status;
   }
 
@@ -251,7 +267,7 @@ class DiskAdapter final : public BaseAdapter<DiskStateMachine> {
     }
     is_synced_ = false;
     if (absl::Status status = CallUserCode("Apply", [&] { return machine_->Apply(batch); }); !status.ok())
-      return status;
+      return WithIndexes(status, batch.commands());
     if (!batch.RecordsAreComplete())
       return UserCodeError("Apply must store Batch::ChangedRecords(), after it has set all results");
     batch.Respond(responses);

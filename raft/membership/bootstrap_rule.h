@@ -12,6 +12,7 @@
 
 #include "raft/storage/identity.h"
 #include "raft/storage/members.h"
+#include "raftly/advanced/check.h"
 #include "raftly/advanced/messages.h"
 
 namespace raftly {
@@ -37,7 +38,10 @@ class BootstrapRule {
   void OnReply(const NodeId& peer, const Reply& reply, Time asked_at, Time now);
 
   // Whether the node may campaign, and vote for a candidate without a log.
-  bool MayBootstrap(Time now) const { return vetoes_.empty() && !AwaitsAnswers(now); }
+  bool MayBootstrap(Time now) const {
+    RAFTLY_CHECK(!vote_suspended_ || !vetoes_.empty(), "no veto is left that could end the suspension of the vote");
+    return vetoes_.empty() && !AwaitsAnswers(now);
+  }
   // Whether a cluster has refused the node, or knows it with an older directory. It must then vote for nobody.
   bool vote_suspended() const { return vote_suspended_; }
   // Whether that cluster still knows it with an older directory.

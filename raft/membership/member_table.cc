@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <iterator>
 
+#include "raftly/advanced/check.h"
+
 namespace raftly {
 
 void MemberTable::Record(Index index, std::string_view encoded) {
@@ -19,6 +21,7 @@ bool MemberTable::SwitchTo(const Configuration& configuration, Index index, Inde
   const std::shared_ptr<const Members> previous = std::move(current_);
   const auto& known = previous != nullptr && index ? previous->nodes : first_members_;
   current_ = std::make_shared<const Members>(is_recorded ? found->second : BuildMembers(configuration, known));
+  RAFTLY_CHECK(current_->configuration == configuration, "the members would differ from the core's configuration");
   index_ = index;
   if (previous != nullptr) ForgetDepartedPeers(*previous);
   return is_recorded;

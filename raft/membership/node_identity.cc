@@ -16,12 +16,14 @@ absl::Status SaveHardState(Wal& log, const HardState& state) {
 
 }  // namespace
 
-NodeIdentity::NodeIdentity(FileSystem& files, std::string directory, NodeId self, FreshIds fresh, uint32_t supported)
+NodeIdentity::NodeIdentity(FileSystem& files, std::string directory, NodeId self, FreshIds fresh, uint32_t supported,
+                           std::string application)
     : files_(files),
       directory_(std::move(directory)),
       self_(std::move(self)),
       fresh_(std::move(fresh)),
-      supported_(supported) {}
+      supported_(supported),
+      application_(std::move(application)) {}
 
 absl::StatusOr<bool> NodeIdentity::LoadFile() {
   absl::StatusOr<std::optional<Identity>> found = ReadIdentity(files_, directory_);
@@ -130,7 +132,18 @@ std::optional<std::string> NodeIdentity::ClusterIdProposal() const {
 }
 
 MessageHeader NodeIdentity::HeaderFor(const NodeId& to) const {
-  return {.cluster_id = cluster_id(), .to = to, .incarnation = incarnation(), .run_id = run_id()};
+  return {.cluster_id = cluster_id(),
+          .to = to,
+          .incarnation = incarnation(),
+          .run_id = run_id(),
+          .application = application_};
+}
+
+absl::Status NodeIdentity::CheckApplication(const Request& request) const {
+  const std::string& theirs = HeaderOf(request).application;
+  if (theirs.empty() || application_.empty() || theirs == application_) return absl::OkStatus();
+  return PeerRejectedError(absl::StrCat(self_, " belongs to the application \"", application_, "\", but ",
+                                        SenderOf(request), " to \"", theirs, "\"; correct the address"));
 }
 
 bool NodeIdentity::MayComeFromEmptyNode(const Request& request) const {

@@ -37,7 +37,8 @@ class NodeIdentity {
  public:
   // `supported` is a bit mask of the optional features that this program version supports (CoreConfig::features).
   // Requires: `fresh.incarnation` is not empty.
-  NodeIdentity(FileSystem& files, std::string directory, NodeId self, FreshIds fresh, uint32_t supported = UINT32_MAX);
+  NodeIdentity(FileSystem& files, std::string directory, NodeId self, FreshIds fresh, uint32_t supported = UINT32_MAX,
+               std::string application = {});
   // For failure experiments only: makes a wiped node accept requests that were meant for its old data directory.
   void IgnoreIncarnations() { checks_incarnation_ = false; }
 
@@ -87,6 +88,8 @@ class NodeIdentity {
   std::string FeaturesProposal(uint32_t features) const { return EncodeConfiguration({}, features_ | features); }
 
   MessageHeader HeaderFor(const NodeId& to) const;
+  // Returns a PeerRejectedError if `request` comes from another application. May be called on any thread.
+  absl::Status CheckApplication(const Request& request) const;
   // Checks the sender, receiver and cluster id of a request. Returns a PeerRejectedError to reject it.
   // Once this node has a cluster id, a sender that gives none must use a data directory that is recorded in the
   // committed member list, or in `in_log`, the log's newest member list. Just after a restart, the committed list may
@@ -113,6 +116,7 @@ class NodeIdentity {
   Identity identity_;
   absl::Status file_damage_;
   const uint32_t supported_;
+  const std::string application_;
   bool checks_incarnation_ = true;
   uint32_t features_ = 0;
   std::optional<Members> members_;  // members in the latest committed configuration; nullopt: there is none yet

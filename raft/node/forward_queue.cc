@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "raftly/advanced/check.h"
+
 namespace raftly {
 
 void ForwardQueue::Push(Command command) {
@@ -43,7 +45,9 @@ std::optional<ForwardQueue::Batch> ForwardQueue::TakeBatch(Term term) {
 }
 
 void ForwardQueue::OnBatchDone(Term term) {
-  if (term == term_) --batches_in_flight_;
+  if (term != term_) return;
+  RAFTLY_CHECK(batches_in_flight_ > 0, "more batches were answered than forwarded");
+  --batches_in_flight_;
 }
 
 }  // namespace raftly

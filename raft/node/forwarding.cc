@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "raft/state/errors.h"
+#include "raftly/advanced/check.h"
 
 namespace raftly {
 namespace {
@@ -30,6 +31,7 @@ ForwardedCommands::ForwardedCommands(Term term, size_t count, ReplyFn reply)
 }
 
 void ForwardedCommands::Complete(size_t index, absl::StatusOr<Applied> applied) {
+  RAFTLY_CHECK(remaining_ > 0, "a forwarded command was completed twice");
   ForwardReply::Result& result = answer_.results[index];
   result = ResultOf(std::move(applied));
   // Limit the size of the reply. Once it is full, each further command is reported as "outcome unknown", even if the
@@ -40,6 +42,15 @@ void ForwardedCommands::Complete(size_t index, absl::StatusOr<Applied> applied) 
               .text = "outcome unknown: the results of the commands that were forwarded together are too large"};
   }
   if (--remaining_ == 0) reply_(Reply(std::move(answer_)));
+}
+
+ReplyFn ForwardActivity::Track(ReplyFn reply) {
+  ++open_;
+  return [this, reply = std::move(reply)](absl::StatusOr<Reply>&& answer) mutable {
+    reply(std::move(answer));
+    last_active_ = loop_.Now();
+    --open_;
+  };
 }
 
 absl::StatusOr<Applied> AppliedBy(const NodeId& leader, ForwardReply::Result result) {

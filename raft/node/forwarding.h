@@ -5,6 +5,7 @@
 #include <cstddef>
 
 #include "absl/status/statusor.h"
+#include "raft/env/executor.h"
 #include "raft/state/results.h"
 #include "raftly/advanced/transport.h"
 
@@ -24,6 +25,22 @@ class ForwardedCommands {
   // Needs no lock: each command writes only its own element of `results`, and the reply is sent after all have done so.
   ForwardReply answer_;
   ReplyFn reply_;
+};
+
+// Keeps NodeStatus::forwards_idle_since. May be used on any thread.
+class ForwardActivity {
+ public:
+  explicit ForwardActivity(const EventLoop& loop) : loop_(loop) {}
+
+  // Counts a message with forwarded commands until the returned function is called, which this object must outlive.
+  ReplyFn Track(ReplyFn reply);
+  void OnTransferEvent() { last_active_ = loop_.Now(); }
+  Time idle_since() const { return open_ > 0 ? kNever : last_active_.load(); }
+
+ private:
+  const EventLoop& loop_;
+  std::atomic<size_t> open_{0};
+  std::atomic<Time> last_active_{Time::min()};
 };
 
 // On the follower, returns the result that `leader` has sent for one command.

@@ -36,9 +36,8 @@ void Joiner::Step() {
   const NodeStatus status = node_.status();
   const auto own = status.members->nodes.find(config_.self);
   const bool is_listed = own != status.members->nodes.end() && own->second.incarnation == status.incarnation;
-  // The right to vote shows that the node has joined, even if it stopped before it could write the marker.
-  const bool may_vote = status.may_vote && !status.repairing && !status.members->nodes.empty();
-  if (may_vote || (is_listed && status.members_index <= status.commit_index)) return Finish(status.incarnation);
+  if (HasJoined(status) || (is_listed && status.members_index <= status.commit_index))
+    return Finish(status.incarnation);
   if (status.repairing || (is_listed && !status.leader.empty()))
     return environment_.loop.PostAt(environment_.loop.Now() + kJoinPause, [this] { Step(); });
   Introduce();
@@ -67,7 +66,10 @@ void Joiner::Ask(const NodeStatus& status) {
   const NodeId peer = (next == peers_.end() ? peers_.begin() : next)->first;
   const JoinRequest request{.from = config_.self,
                             .address = config_.addresses.at(config_.self),
-                            .header = {.cluster_id = status.cluster_id, .to = peer, .incarnation = status.incarnation}};
+                            .header = {.cluster_id = status.cluster_id,
+                                       .to = peer,
+                                       .incarnation = status.incarnation,
+                                       .application = config_.application}};
   environment_.transport.Call(peer, request, kCallTimeout, [this, peer](absl::StatusOr<Reply> reply) {
     environment_.loop.Post([this, peer, reply = std::move(reply)] { OnReply(peer, reply); });
   });

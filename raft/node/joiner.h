@@ -10,6 +10,12 @@
 
 namespace raftly {
 
+// Whether the node has been a member with its present data directory. Such a node must not ask to join, or it would
+// undo its removal at its next start. The right to vote shows this, because it is durable and survives a removal.
+inline bool HasJoined(const NodeStatus& status) {
+  return status.may_vote && !status.repairing && !status.members->nodes.empty();
+}
+
 class Joiner {
  public:
   static constexpr Duration kCallTimeout = std::chrono::seconds(5);
@@ -18,6 +24,7 @@ class Joiner {
     NodeId self;
     std::string directory;
     std::map<NodeId, std::string> addresses;  // of this node, and of at least one member
+    std::string application = {};
     // Runs on the loop, whenever a member's reason for not adding this node changes.
     std::function<void(const NodeId& asked, const std::string& reason)> on_refusal = [](const auto&, const auto&) {};
     // Runs on the loop, once the node is a member. `was_refused` says whether on_refusal has run.

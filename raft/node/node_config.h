@@ -29,6 +29,8 @@ struct NodeLimits {
 
 struct NodeConfig {
   CoreConfig core;
+  // The node refuses the requests of other applications. An empty name matches all.
+  std::string application = {};
   // The addresses of this node and its peers at the first start. Ignored once the log or a snapshot contains a cluster
   // configuration.
   std::map<NodeId, Member> first_members;
@@ -75,5 +77,8 @@ struct NodeConfig {
   // backup newer than the last such record may go undetected. Requires `members_may_change`.
   Duration record_progress_every = std::chrono::minutes(1);
 };
+
+// Draws the ids that `config` lacks from `seed`, and derives the settings that depend on others.
+NodeConfig WithDefaults(NodeConfig config, uint64_t seed);
 
 }  // namespace raftly

@@ -86,6 +86,9 @@ struct NodeStatus {
   bool apply_lags = false;    // a voter's state machine has been ahead for several seconds (ApplyWatchdog)
   bool ready = false;         // a leader is known, and this node neither catches up nor lags in applying
   size_t open_proposals = 0;  // proposals without a result, from clients of this node or forwarded by other nodes
+  // Since when this node has neither transferred leadership nor owed a peer the results of forwarded commands. kNever
+  // while it owes some.
+  Time forwards_idle_since = Time::min();
   // False if the disk is full. The node then accepts only commands that make the state smaller (Effect::kShrinksState).
   bool has_space = true;
   // Since when this node has been leading without interruption, and with enough space on its own disk and on those of

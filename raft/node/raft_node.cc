@@ -4,7 +4,6 @@
 #include <atomic>
 #include <future>
 #include <optional>
-#include <random>
 #include <utility>
 #include <variant>
 
@@ -37,6 +36,7 @@
 #include "raft/state/log_sizes.h"
 #include "raft/state/pending.h"
 #include "raft/state/snapshots.h"
+#include "raftly/advanced/check.h"
 #include "raftly/advanced/raft_core.h"
 
 namespace raftly {
@@ -91,24 +91,6 @@ absl::StatusOr<Reply> WithRefusalAsError(absl::StatusOr<Reply> reply) {
   const MembershipStatus* membership = reply.ok() ? MembershipOf(*reply) : nullptr;
   if (membership != nullptr && !membership->refusal.empty()) return PeerRejectedError(membership->refusal);
   return reply;
-}
-
-NodeConfig WithDefaults(NodeConfig config, uint64_t seed) {
-  std::mt19937_64 random(seed);
-  if (config.fresh_ids.incarnation.empty()) {
-    const uint64_t high = random();
-    config.fresh_ids.incarnation = UniqueId(high, random());
-  }
-  // Draw a random id for this run of the node. Use only 52 bits, because JSON readers may round integers above 2^53.
-  if (config.fresh_ids.run_id == 0) config.fresh_ids.run_id = 1 + (random() >> 12);
-  if (config.draws_cluster_id && config.fresh_ids.cluster_id.empty()) {
-    const uint64_t high = random();
-    config.fresh_ids.cluster_id = UniqueId(high, random());
-  }
-  if (config.members_may_change) config.core.parse_configuration = DecodeConfiguration;
-  config.core.limits.bytes_per_chunk =
-      std::min<uint64_t>(config.core.limits.bytes_per_chunk, config.snapshots.chunk_bytes);
-  return config;
 }
 
 }  // namespace
@@ -323,6 +305,7 @@ class RaftNode::Impl : public std::enable_shared_from_this<Impl> {
   Inbox<Item> inbox_;
   PublishedStatus published_;
   RequestLimiter limiter_{config_.limits};
+  ForwardActivity forwards_{environment_.loop};
   std::atomic<bool> repairing_{false};
   std::atomic<bool> second_cluster_{false};  // see ShowsSecondCluster
 
@@ -367,7 +350,8 @@ RaftNode::Impl::Impl(NodeConfig config, Environment environment, RawStateMachine
       applier_(std::make_shared<Applier>(environment, state_machine, observer)),
       snapshots_(std::make_shared<Snapshots>(environment, state_machine, applier_, config_.data_dir, config_.snapshots,
                                              config_.core.protections, observer)),
-      identity_(environment.files, config_.data_dir, config_.core.self, config_.fresh_ids, config_.core.features),
+      identity_(environment.files, config_.data_dir, config_.core.self, config_.fresh_ids, config_.core.features,
+                config_.application),
       verifier_({.protections = config_.core.protections,
                  .members_may_change = config_.members_may_change,
                  .call_timeout = config_.call_timeout},
@@ -444,6 +428,14 @@ absl::Status RaftNode::Impl::StartTransport() {
   return environment_.transport.Start([self = weak_from_this()](Request&& request, ReplyFn&& reply) {
     const auto node = self.lock();
     if (node == nullptr) return;
+    // This comes first, because even a refused request can have effects, for example on the bootstrap rule.
+    if (const absl::Status foreign = node->identity_.CheckApplication(request); !foreign.ok()) {
+      node->environment_.loop.Post(
+          [node, event = RequestMisdirected{SenderOf(request), std::string(foreign.message())}] {
+            node->observer_.OnEvent(event);
+          });
+      return reply(foreign);
+    }
     PeerRequest item{std::move(request), std::move(reply)};
     if (!node->repairing_) return node->Enqueue(std::move(item));
     node->environment_.loop.Post(
@@ -452,6 +444,7 @@ absl::Status RaftNode::Impl::StartTransport() {
 }
 
 absl::Status RaftNode::Impl::LoadDirectory(DirectoryContents found) {
+  RAFTLY_CHECK(!core_, "the data directory would be loaded twice");
   Wal::OpenResult& opened = *found.opened;
   log_sizes_.Append(opened.entries);
   RecoveredState recovered{.hard_state = opened.hard_state, .base = opened.base, .entries = std::move(opened.entries)};
@@ -712,6 +705,7 @@ void RaftNode::Impl::ReportEvents(std::vector<CoreEvent> events, Time now) {
   for (CoreEvent& event : events) {
     // Forget what the peers have reported about themselves. It may be outdated by the time this node leads again.
     if (std::holds_alternative<RoleChanged>(event)) member_table_.ForgetAllPeerInfo();
+    if (std::holds_alternative<LeadershipTransferEvent>(event)) forwards_.OnTransferEvent();
     const auto* transfer = std::get_if<SnapshotTransferEvent>(&event);
     if (transfer != nullptr && transfer->what == SnapshotTransferEvent::Phase::kAborted)
       snapshot_driver_->OnTransferAborted();
@@ -956,7 +950,8 @@ void RaftNode::Impl::ProposeForwarded(ForwardRequest request, ReplyFn reply) {
   if (request.commands.empty()) return reply(Reply(ForwardReply{.term = core_->term(), .results = {}}));
   const Time now = Now();
   const Time deadline = now + std::clamp(request.timeout, Duration::zero(), kNever - now);
-  auto batch = std::make_shared<ForwardedCommands>(core_->term(), request.commands.size(), std::move(reply));
+  auto batch =
+      std::make_shared<ForwardedCommands>(core_->term(), request.commands.size(), forwards_.Track(std::move(reply)));
   for (size_t i = 0; i < request.commands.size(); ++i) {
     ForwardRequest::Command& command = request.commands[i];
     const size_t bytes = command.data.size();
@@ -1615,6 +1610,7 @@ NodeStatus RaftNode::Impl::status() const {
   NodeStatus status = published_.Get(applier_->applied());
   status.memory = {.bytes = applier_->memory_bytes(), .limit = config_.limits.memory_bytes};
   status.open_proposals = limiter_.proposals();
+  status.forwards_idle_since = forwards_.idle_since();
   status.repairing = repairing_;
   return status;
 }

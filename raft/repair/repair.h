@@ -24,6 +24,7 @@
 #include "raft/storage/members.h"
 #include "raft/storage/wal/log_repair.h"
 #include "raft/storage/wal/wal.h"
+#include "raftly/advanced/check.h"
 
 namespace raftly {
 
@@ -124,7 +125,10 @@ class Repair : public std::enable_shared_from_this<Repair> {
   void EndRound();
   void RetryUnreadableBlock();
   void Finish(absl::Status status);
-  const NodeId& peer() const { return config_.peers[peer_index_]; }
+  const NodeId& peer() const {
+    RAFTLY_CHECK(peer_index_ < config_.peers.size(), "the repair would ask a peer that does not exist");
+    return config_.peers[peer_index_];
+  }
 
   const Environment environment_;
   Config config_;

@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "raft/state/errors.h"
+#include "raftly/advanced/check.h"
 
 namespace raftly {
 namespace {
@@ -135,7 +136,8 @@ void Applier::CompleteAfter(Index index, ReadCompletion done) {
     return;
   }
   // The entries up to `index` are already queued on the apply executor, so `done` runs after they are applied.
-  environment_.apply.Post([self = shared_from_this(), done = std::move(done)]() mutable {
+  environment_.apply.Post([self = shared_from_this(), index, done = std::move(done)]() mutable {
+    RAFTLY_CHECK(self->stopped_ || self->applied() >= index, "a read would be served before its index is applied");
     done(self->stopped_ ? StoppingError() : absl::OkStatus());
   });
 }

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "raft/state/errors.h"
+#include "raftly/advanced/check.h"
 
 namespace raftly {
 
@@ -17,6 +18,7 @@ DiskWriter::DiskWriter(Environment environment, std::unique_ptr<Wal> wal, Durati
       callbacks_(std::move(callbacks)) {}
 
 void DiskWriter::Push(Write write, std::vector<Task> on_durable) {
+  RAFTLY_CHECK(write.send_when_durable.empty(), "messages that wait for this write would never be sent");
   MutexLock lock(mutex_);
   queue_.push_back({std::move(write), std::move(on_durable)});
   Schedule();
@@ -60,6 +62,7 @@ void DiskWriter::Drain() {
 
 void DiskWriter::Done(std::deque<Job>& jobs) {
   for (Job& job : jobs) {
+    RAFTLY_CHECK(std::exchange(last_done_, job.write.id) < job.write.id, "writes would be reported out of order");
     for (Task& send : job.on_durable) send();
   }
   callbacks_.done(jobs.back().write.id);

@@ -85,6 +85,7 @@ class DiskWriter : public std::enable_shared_from_this<DiskWriter> {
   std::deque<Job> stalled_;  // writes that wait for free disk space; they are tried again before newer writes
   DiskSpace space_ = DiskSpace::kAvailable;
   bool retry_timer_set_ = false;
+  WriteId last_done_;
   bool finished_ = false;  // the disk has failed, or the log is closed
 };
 

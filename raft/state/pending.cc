@@ -29,6 +29,7 @@ RequestId PendingRequests::AddRead(Time deadline, ReadCompletion done) {
 void PendingRequests::Accept(RequestId id, LogPosition at) {
   Proposal* const proposal = proposals_.Find(id);
   if (proposal == nullptr) return;
+  RAFTLY_CHECK(!proposal->at.index, "a proposal was appended twice");
   proposal->at = at;
   by_index_.Insert({at.index, id});
 }
@@ -45,6 +46,7 @@ void PendingRequests::Fail(RequestId id, const absl::Status& why) {
 void PendingRequests::SetReadIndex(RequestId id, Index index) {
   Read* const read = reads_.Find(id);
   if (read == nullptr) return;
+  RAFTLY_CHECK(!read->index, "a read was confirmed twice");
   read->index = index;
   reads_by_index_.Insert({index, id});
 }
@@ -120,6 +122,8 @@ Time PendingRequests::next_deadline() const { return deadlines_.empty() ? kNever
 
 void PendingRequests::FailAll(const absl::Status& why) {
   while (!deadlines_.empty()) Fail(deadlines_.first_key().second, why);
+  RAFTLY_CHECK(proposals_.empty() && reads_.empty() && by_index_.empty() && reads_by_index_.empty(),
+               "a request without a deadline would never get a result");
 }
 
 }  // namespace raftly

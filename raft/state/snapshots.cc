@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "raft/state/errors.h"
 #include "raft/storage/identity.h"
+#include "raftly/advanced/check.h"
 #include "raftly/advanced/string_state.h"
 
 namespace raftly {
@@ -115,6 +116,7 @@ absl::StatusOr<Snapshots::Info> Snapshots::FinishLoading(Index index, StateLoade
 // ---- Taking a snapshot ---------------------------------------------------------------------------------------------
 
 void Snapshots::Take(std::string configuration, absl::AnyInvocable<void(absl::StatusOr<Info>)> done, bool with_state) {
+  RAFTLY_CHECK(!taking_, "two snapshots would be taken at once");
   taking_ = true;
   unthrottled_ = false;
   auto job = std::make_shared<SnapshotJob>();

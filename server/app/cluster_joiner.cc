@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "base/json_writer.h"
+#include "raft/node/joiner.h"
 #include "server/api/members_api.h"
 #include "server/app/remedy.h"
 #include "server/http/client/connect_error.h"
@@ -28,6 +29,12 @@ std::string BodyOf(const Options& options, const std::string& incarnation) {
   const Address& http = knows_host ? options.http_peers.at(options.id) : options.http;
   const Address grpc = knows_host ? OwnGrpcAddress(options) : options.grpc;
   return Dump({{"id", options.id}, {"grpc", ToString(grpc)}, {"http", ToString(http)}, {"incarnation", incarnation}});
+}
+
+// Whether this node, with its present data directory, is a member. Without a leader, its members may be outdated.
+bool IsListed(const NodeStatus& status) {
+  const auto own = status.members->nodes.find(status.id);
+  return !status.leader.empty() && own != status.members->nodes.end() && own->second.incarnation == status.incarnation;
 }
 
 }  // namespace
@@ -59,7 +66,7 @@ void ClusterJoiner::TryJoin() {
   if (!command.empty()) fields.emplace_back("command", command);
   // A member that has no leader asks as well, perhaps with a token that was revoked long ago. It must keep running,
   // because the next election may need its vote.
-  if (rejected && !dependencies_.has_joined_before()) {
+  if (rejected && !dependencies_.status().members->nodes.contains(self_)) {
     log_.Error("cannot join the cluster", fields);
     return dependencies_.on_rejected(status);
   }
@@ -69,12 +76,14 @@ void ClusterJoiner::TryJoin() {
 }
 
 void ClusterJoiner::ScheduleRetry(Duration pause) {
-  if (dependencies_.is_member()) {
+  const NodeStatus status = dependencies_.status();
+  if (HasJoined(status) || IsListed(status)) {
     dependencies_.introduce({});
     return log_.Write(last_error_.empty() ? LogLevel::kInfo : LogLevel::kWarn, "this node is a member of the cluster");
   }
-  loop_.PostAt(loop_.Now() + std::min<Duration>(pause, kPause),
-               [this, pause] { pause > kPause ? ScheduleRetry(pause - kPause) : TryJoin(); });
+  // Until its repair is over, the node cannot tell whether it has joined before.
+  const Duration left = status.repairing ? kPause : pause - kPause;
+  loop_.PostAt(loop_.Now() + kPause, [this, left] { left > Duration(0) ? ScheduleRetry(left) : TryJoin(); });
 }
 
 // A join keeps the addresses that an operator has given, and they may be wrong.
@@ -92,7 +101,7 @@ std::string ClusterJoiner::CommandIfStoredElsewhere(const JsonObject& answer) co
 }
 
 absl::Status ClusterJoiner::SendJoinRequest(std::string& command) const {
-  const auto created = NewHttpClient(url_.address, url_.secure ? dependencies_.tls.get() : nullptr);
+  const auto created = NewPeerHttpClient(url_.address, url_.secure ? dependencies_.tls.get() : nullptr);
   if (!created.ok()) return created.status();
   httplib::Client& client = **created;
   client.set_connection_timeout(kTimeout);

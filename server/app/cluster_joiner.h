@@ -12,6 +12,7 @@
 #include "base/net/tls_files.h"
 #include "library/logging/log.h"
 #include "raft/env/thread_loop.h"
+#include "raft/node/node_status.h"
 #include "server/api/cluster/remedy_formatter.h"
 #include "server/app/config/options.h"
 
@@ -20,10 +21,7 @@ namespace raftly {
 class ClusterJoiner {
  public:
   struct Dependencies {
-    // Whether this node, with its present data directory, is a member of the cluster.
-    std::function<bool()> is_member;
-    // Whether this node's own log lists it as a member, which may be outdated.
-    std::function<bool()> has_joined_before;
+    std::function<NodeStatus()> status;
     // Lets this node accept entries and vote requests from the given members, even if its log does not list them yet
     // (see RaftNode::IntroduceMembers).
     std::function<void(std::set<NodeId>)> introduce;

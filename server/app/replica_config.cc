@@ -8,6 +8,7 @@ namespace raftly {
 NodeOptions NodeOptionsOf(const Options& options) {
   NodeOptions node{.id = options.id,
                    .directory = options.data_dir,
+                   .application = "raftly/kv",  // no user of the library can choose a name with a slash
                    .join = options.join.has_value(),
                    .listen_address = ToString(options.grpc),
                    .election_timeout = options.timings.election_timeout,

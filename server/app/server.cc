@@ -10,6 +10,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "library/randomness.h"
+#include "raft/node/joiner.h"
 #include "raft/state/errors.h"
 #include "server/api/api.h"
 #include "server/app/cluster_joiner.h"
@@ -27,12 +28,10 @@ namespace {
 
 using std::chrono::milliseconds;
 
-// Time limits for the steps of a shutdown. Their sum must stay below the 5 s after which main.cc forces an exit.
+// Time limits for the steps of a shutdown. With kGracefulStopTimeout, their sum must stay below the 5 s after which
+// main.cc forces an exit.
 constexpr milliseconds kDrain{2000};             // how long a shutdown waits for requests in progress
 constexpr milliseconds kFinalDrainTimeout{500};  // how long a shutdown waits to send the last responses
-// After transferring leadership, a stopping node waits at least this long for commands that followers still forward.
-constexpr milliseconds kForwardedGracePeriod{50};
-constexpr milliseconds kShutdownTransferTimeout{1500};  // how long a shutdown waits for the leadership transfer
 // How long a starting server waits for a leader before it accepts clients. An election usually takes less time.
 constexpr milliseconds kStartupLeaderTimeout{500};
 
@@ -122,14 +121,11 @@ class Server::Impl {
     stopped_ = true;
     if (joiner_ != nullptr) joiner_->Stop();
     credentials_.Stop();
-    const bool transferred = TransferLeadership();
-    const Time drained_by = Now() + kDrain;
+    PrepareToStop(replica_.node(), environment_.loop(), log_);
     api_.EndStreams();
     replica_.watch_hub().Stop();
-    const bool drained = http_.Drain(drained_by);
-    if (!drained)
+    if (!http_.Drain(Now() + kDrain))
       log_.Warn("requests did not finish before the shutdown: their clients are told that the outcome is unknown");
-    if (transferred) AwaitForwarded(drained_by);
     replica_.service().Stop();
     api_.CancelCalls();
     replica_.node().Stop();
@@ -162,9 +158,6 @@ class Server::Impl {
   Time Now() { return environment_.loop().Now(); }
   NodeStatus status() { return replica_.node().status(); }
 
-  // Sleeps for 5 ms between two checks of a polling loop. Wakes early if the leader changes.
-  void Pause() { replica_.leaders().Await(replica_.leaders().view().version, Now() + milliseconds(5)); }
-
   absl::Status ReadJoinToken() {
     if (options_.join_token.path.empty()) return absl::OkStatus();
     auto token = ReadTlsFile(options_.join_token);
@@ -183,7 +176,8 @@ class Server::Impl {
       return now.last_index == Index{0} || now.repairing || (!now.leader.empty() && now.ready);
     };
     const Time until = Now() + kStartupLeaderTimeout;
-    while (!can_answer() && Now() < until) Pause();
+    while (!can_answer() && Now() < until)
+      replica_.leaders().Await(replica_.leaders().view().version, Now() + milliseconds(5));
   }
 
   void Join() {
@@ -194,44 +188,15 @@ class Server::Impl {
           "-join is ignored: the data directory holds a cluster of only this node; to join another, empty it",
           {{"data_dir", options_.data_dir}});
     }
+    if (HasJoined(status())) return;
     joiner_ = std::make_unique<ClusterJoiner>(
         options_, status().incarnation, join_token_,
         ClusterJoiner::Dependencies{
-            .is_member = [this] { return IsMember(); },
-            .has_joined_before = [this] { return status().members->nodes.contains(options_.id); },
+            .status = [this] { return status(); },
             .introduce = [this](std::set<NodeId> members) { replica_.node().IntroduceMembers(std::move(members)); },
             .tls = credentials_.peer_http_tls(),
             .on_rejected = [this](const absl::Status& why) { fatal_.OnEvent(FatalError{why}); }},
         log_);
-  }
-
-  // Whether this node, with its current data directory, is a cluster member. Returns false while no leader is known,
-  // because our member list may then be outdated.
-  bool IsMember() {
-    const NodeStatus now = status();
-    if (now.leader.empty()) return false;
-    const auto own = now.members->nodes.find(now.id);
-    return own != now.members->nodes.end() && own->second.incarnation == now.incarnation;
-  }
-
-  // Transfers leadership before this node stops, so that the cluster needs no election. Returns true if another node
-  // now leads, and false if this node was not the leader, is the only voter, or the transfer has failed.
-  bool TransferLeadership() {
-    const NodeStatus now = status();
-    if (now.role != Role::kLeader || now.members->configuration.voters == std::set<NodeId>{now.id}) return false;
-    const auto leader = api_.node().TransferLeadership({}, kShutdownTransferTimeout);
-    if (!leader.ok())
-      log_.Warn("leadership transfer before the shutdown failed: the cluster has to elect a leader",
-                {{"reason", leader.status().ToString()}});
-    return leader.ok();
-  }
-
-  // Lets forwarded commands finish before shutdown. Followers keep forwarding to this node for a moment after it has
-  // transferred leadership. So this waits for at least kForwardedGracePeriod, and until all commands are answered.
-  // Gives up at `deadline`.
-  void AwaitForwarded(Time deadline) {
-    const Time earliest = Now() + kForwardedGracePeriod;
-    while (Now() < deadline && (Now() < earliest || status().open_proposals > 0)) Pause();
   }
 
   const Options options_;

@@ -6,7 +6,8 @@ raftly_test(chaos_test
 set_source_files_properties(checker_test.cc checker_versions_test.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 # This test links no key-value code, which proves that the simulator needs none.
-raftly_test(application_test SOURCES application_test.cc application_server_test.cc bootstrap_test.cc search_test.cc LIBS raftly_sim)
+raftly_test(application_test SOURCES application_test.cc application_server_test.cc bootstrap_test.cc search_test.cc
+                                   tick_and_stop_test.cc LIBS raftly_sim)
 
 raftly_test(disk_application_test SOURCES disk_application_test.cc LIBS raftly_sim)
 

@@ -525,5 +525,30 @@ TEST(DiskFaultsAtRandom, KeepTheClusterSafeAndLive) {
   }
 }
 
+using GracefulStop = DiskFaults;
+
+// A refusal is legitimate, because the client can safely repeat the proposal.
+TEST_F(GracefulStop, NoProposalAtAnotherNodeHasAnUnknownOutcome) {
+  Start();
+  int committed = 0;
+  for (int round = 0; round < 10; ++round) {
+    const int leader = cluster_->leader();
+    ASSERT_GE(leader, 0);
+    for (int step = 0; step < 300; ++step, RunFor(1ms)) {
+      if (step == 20 + round) cluster_->Stop(leader, [] {});
+      cluster_->Propose(
+          (leader + 1 + step % 2) % 3, PutCommand("k", "v"), 5s, [&](const absl::StatusOr<Applied>& applied) {
+            committed += applied.ok() ? 1 : 0;
+            const absl::Status& status = applied.status();
+            EXPECT_TRUE(status.ok() || absl::IsAborted(status) || absl::IsFailedPrecondition(status)) << status;
+          });
+    }
+    ASSERT_TRUE(RunUntil([&] { return !cluster_->up(leader); }));
+    cluster_->Start(leader);
+    RunFor(6s);
+  }
+  EXPECT_GT(committed, 2000);
+}
+
 }  // namespace
 }  // namespace raftly

@@ -104,9 +104,29 @@ class Advice(Machines):
         self.do(f"{MEMBER} add node3 10.0.0.3:7001 10.0.0.3:8001")
         self.await_voters(THREE)
 
+    def test_removed_node_stays_out_after_a_restart_until_it_is_added_again(self):
+        self.start_alone()
+        for role in ("", "-learner"):
+            self.do(f"{MEMBER} add {role} node2 10.0.0.2:7001 10.0.0.2:8001")
+            self.start(2, JOIN)
+            self.wait_for(lambda: writes(2) and "may vote" in self.log(2))
+            self.wait_for(lambda: self.shell(f"{MEMBER} remove node2").returncode == 0)
+            self.await_voters(right_addresses(1))
+            self.logged(2, "was removed")
+            self.stop(2)
+            self.start(2, JOIN)
+            command = self.logged(2, "was removed")
+            self.assertNotIn("node2", self.shell(f"{MEMBER} list").stdout)
+            self.assertNotIn("retrying to join", self.log(2))
+            self.do(command)
+            self.wait_for(lambda: writes(2))
+            self.wait_for(lambda: self.shell(f"{MEMBER} remove node2").returncode == 0)
+            self.await_voters(right_addresses(1))
+            self.wipe(2)
+
     def test_initial_members_that_have_tried_to_join_before(self):
         def remembers_joining(i):
-            self.start(i, JOIN)
+            self.start(i, JOIN, "-log-level=debug")
             self.wait_for(lambda: " serving " in self.log(i))
             self.stop(i)
             return "may_vote=false" in self.log(i)
@@ -324,7 +344,7 @@ class Advice(Machines):
     def test_log_names_an_injected_fault_and_its_end(self):
         self.start_cluster()
         self.wait_for(lambda: request(1, "POST", "/api/cluster/chaos/isolate", {"node": "node3", "for_ms": 500})[0] == 200)
-        self.wait_for(lambda: re.search("(?s)fault was injected[^\\n]*node3.*fault has expired[^\\n]*node3", self.log(3)))
+        self.wait_for(lambda: re.search("(?s)fault injected[^\\n]*node3.*fault ended[^\\n]*node3", self.log(3)))
 
     def test_node_that_began_alone_refuses_peers(self):
         existing = [*USUAL, "-initial-cluster-state=existing"]

@@ -107,7 +107,7 @@ TEST_F(TransferLeadership, StoppingLeaderTransfersLeadershipWithoutFailedWrites)
     EXPECT_TRUE(Eventually([&] { return written > before + 20; }));
     done = true;
     for (std::thread& client : clients) client.join();
-    EXPECT_NE(cluster_.ErrorOutput(leader).find("leadership transferred to"), std::string::npos);
+    EXPECT_NE(cluster_.ErrorOutput(leader).find("reason=\"leadership transfer\""), std::string::npos);
     cluster_.Start(leader);
     ASSERT_TRUE(cluster_.WaitForLeader());
     ASSERT_TRUE(cluster_.WaitForAgreement());

@@ -103,7 +103,11 @@ TEST_F(MakeCluster, FewerNodesAreRefusedUntilTheOthersAreRemoved) {
     return ::testing::Value(Client(1, {"member", "list"}), AllOf(HasSubstr("node1"), Not(HasSubstr("node3"))));
   }));
   Stop();
-  EXPECT_TRUE(Start(2)) << Output();
+  ASSERT_TRUE(Start(2)) << Output();
+
+  Stop();
+  ASSERT_TRUE(Start(3)) << Output();
+  EXPECT_THAT(Client(1, {"member", "list"}), HasSubstr("node3  voter"));
 }
 
 TEST_F(MakeCluster, AnotherHostMovesTheCluster) {

@@ -5,6 +5,8 @@ add_executable(counter ${examples}/counter/main.cc)
 target_link_libraries(counter PRIVATE raftly::node)
 add_executable(bank-sim ${examples}/bank/main.cc)
 target_link_libraries(bank-sim PRIVATE raftly::simulator)
+add_executable(sessions-sim ${examples}/sessions/main.cc)
+target_link_libraries(sessions-sim PRIVATE raftly::simulator)
 
 add_library(example_sql STATIC
   ${examples}/sqlite/database.cc ${examples}/sqlite/sql_machine.cc ${examples}/sqlite/storage_vfs.cc)

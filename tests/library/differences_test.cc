@@ -12,7 +12,7 @@ INSTANTIATE_TEST_SUITE_P(Kinds, Replicas, ::testing::Values(Kind::kMemory, Kind:
 TEST_P(Replicas, DifferentResultsAreReportedUntilTheLeaderRestarts) {
   const auto metric = std::make_shared<std::atomic<double>>(0);
   options("a").on_metrics = [metric](std::map<std::string, double> metrics) {
-    *metric = metrics[R"(raft_member_differences_total{member="b"})"];
+    *metric = metrics[R"(raftly_peer_differences_total{peer="b"})"];
   };
   StartCluster({"a"});
   for (const char* learner : {"b", "c"}) {

@@ -130,6 +130,18 @@ TEST_F(Membership, LeaderRemovesItselfAndTheOthersContinue) {
   Write("x");
 }
 
+TEST_F(Membership, NodeOfAnotherApplicationCannotJoinAndBothSidesNameBoth) {
+  defaults_.accept_joins = true;
+  StartCluster({"a"});
+  options("b").application = "counter";
+  Join("b", "a");
+  const auto names_both = [&](const NodeId& id) {
+    return Log(id).find(R"(application \"journal\", but b to \"counter\")") != std::string::npos;
+  };
+  EXPECT_TRUE(Eventually([&] { return names_both("a") && names_both("b"); })) << Log("b");
+  EXPECT_FALSE(node("a").status().members.contains("b"));
+}
+
 TEST_F(Membership, RemovedNodeDoesNotJoinAgainByItself) {
   defaults_.accept_joins = true;
   StartCluster({"a"});

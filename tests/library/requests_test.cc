@@ -1,5 +1,6 @@
 // Options, proposals, request ids and the hooks of a node.
 #include <atomic>
+#include <regex>
 #include <thread>
 
 #include "raft/env/posix_files.h"
@@ -228,10 +229,59 @@ TEST_F(Proposals, CallbackMayProposeAgainWhileTheNodeIsDestroyed) {
 
 using Hooks = Cluster;
 
+TEST_F(Hooks, MetricsHaveTheNamesAndLabelsOfTheServer) {
+  const auto latest = std::make_shared<std::promise<std::map<std::string, double>>>();
+  options("a").on_metrics = [latest, sent = false](const auto& metrics) mutable {
+    if (metrics.contains(R"(raftly_peer_lag_entries{peer="b"})") && !std::exchange(sent, true))
+      latest->set_value(metrics);
+  };
+  StartCluster({"a", "b"});
+  const std::string server = ReadFile(RAFTLY_TEST_SOURCE_DIR "/../golden/v1/metrics.txt");
+  const std::regex own(
+      "raftly_(ready|stopped|has_leader|disk_has_space|open_proposals|peer_(answers|differences_total))");
+  for (const auto& [key, value] : latest->get_future().get()) {
+    std::smatch parts;
+    ASSERT_TRUE(std::regex_match(key, parts, std::regex(R"((\w+?)(_sum|_count)?(\{(\w+)=.*)?)"))) << key;
+    const std::string fact = parts.str(1) + (parts[2].matched   ? ": histogram"
+                                             : parts[4].matched ? ": label " + parts.str(4)
+                                                                : ": ");
+    EXPECT_NE(server.find(fact) != server.npos, std::regex_match(parts.str(1), own)) << key;
+  }
+}
+
+TEST_F(Hooks, TickProposesUntilItThrows) {
+  struct Ticks : MemoryStateMachine {
+    std::optional<std::string> Tick(Duration) const override {
+      if (count == 3) throw std::runtime_error("enough");
+      return "tick";
+    }
+    std::string Apply(std::string_view) override { return std::to_string(++count); }
+    std::string Save() const override { return {}; }
+    void Load(std::string_view) override {}
+    int count = 0;
+  } ticks;
+  SetMembers({"a"});
+  options("a").tick_interval = 5ms;
+  const auto ticking = Node::Start(options("a"), ticks).value();
+  ASSERT_TRUE(Eventually([&] { return !ticking->status().error.ok(); }));
+  EXPECT_TRUE(Fails(ticking->status().error, Code::kInternal, "Tick threw an exception: enough"));
+}
+
+TEST_F(Hooks, ErrorOfApplyNamesTheIndexOfTheCommand) {
+  StartCluster({"a"});
+  Write("x");
+  probe("a").Set("Apply", Fault::kThrow);
+  node("a").Propose("y").IgnoreError();
+  const absl::Status error = WaitForError("a");
+  EXPECT_TRUE(Fails(error, Code::kInternal,
+                    "the command at index " + std::to_string(node("a").status().applied_index.value + 1)));
+  EXPECT_TRUE(Eventually([&] { return Log("a").find("the application has failed") != std::string::npos; }));
+}
+
 TEST_F(Hooks, LogAndMetricsReachTheApplication) {
   const auto proposals = std::make_shared<std::atomic<double>>(0);
   defaults_.on_metrics = [proposals](std::map<std::string, double> metrics) {
-    if (metrics["raft_commit_index"] > 0) *proposals = metrics["raft_proposals_total"];
+    if (metrics["raftly_committed_index"] > 0) *proposals = metrics[R"(raftly_proposals_total{outcome="committed"})"];
   };
   StartCluster({"a"});
   Write("x");

@@ -266,18 +266,18 @@ TEST_F(FailingCode, MetricsShowAMissingMemberAndAStoppedNode) {
   StartCluster({"a"});
   Join("b", "a");
   OnLeader([&](Node& leader) { return leader.AddLearner("b", address("b")); });
-  ASSERT_TRUE(Eventually([&] { return node("a").status().members["b"].lag == 0u && metric("raft_ready") == 1; }));
+  ASSERT_TRUE(Eventually([&] { return node("a").status().members["b"].lag == 0u && metric("raftly_ready") == 1; }));
   EXPECT_EQ(node("b").status().members["a"].answers, std::nullopt);
 
   Stop("b");
   Write("x");
   EXPECT_TRUE(Eventually([&] {
-    return metric(R"(raft_member_answers{member="b"})") == 0 && metric(R"(raft_member_lag_entries{member="b"})") > 0;
+    return metric(R"(raftly_peer_answers{peer="b"})") == 0 && metric(R"(raftly_peer_lag_entries{peer="b"})") > 0;
   }));
 
   node("a").Propose("x", {}, kThrow);
-  ASSERT_TRUE(Eventually([&] { return metric("raft_stopped") == 1; }));
-  for (const char* name : {"raft_is_leader", "raft_has_leader", "raft_ready"}) EXPECT_EQ(metric(name), 0) << name;
+  ASSERT_TRUE(Eventually([&] { return metric("raftly_stopped") == 1; }));
+  for (const char* name : {"raftly_state", "raftly_has_leader", "raftly_ready"}) EXPECT_EQ(metric(name), 0) << name;
 }
 
 TEST_F(FailingCode, StoppedLeaderIsReplacedAndEndsOnLeading) {

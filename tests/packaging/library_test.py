@@ -88,7 +88,7 @@ class InstalledLibraryTest(ProjectTest):
 
     def test_no_example_lacks_a_test(self):
         projects = {path.parent.name for path in ROOT.glob("examples/*/CMakeLists.txt")}
-        self.assertEqual(projects, {"bank", "client", "core", "counter", "sqlite"})
+        self.assertEqual(projects, {"bank", "client", "core", "counter", "sessions", "sqlite"})
 
     def test_core_needs_no_other_library(self):
         self.build(ROOT / "examples/core", self.find_raftly, *only(set()))
@@ -97,6 +97,21 @@ class InstalledLibraryTest(ProjectTest):
     def test_client_needs_neither_grpc_nor_the_libraries_of_the_server(self):
         self.build(ROOT / "examples/client", self.find_raftly, *only(CLIENT_LIBRARIES))
         self.assert_client_example_works(self.home / "build/client")
+
+    def test_one_archive_is_installed_with_the_licences(self):
+        self.assertEqual([path.name for path in self.prefix.rglob("*.a")], ["libraftly.a"])
+        self.assertLessEqual({"LICENSE", "THIRD_PARTY_NOTICES"}, {path.name for path in self.prefix.rglob("*")})
+
+    def test_simulator_passes_the_sessions_but_finds_an_early_expiry(self):
+        source = shutil.copytree(ROOT / "examples/sessions", self.home / "source")
+        command = self.home / "build/sessions-sim", "--seeds", "1-20"
+        self.build(source, self.find_raftly, *only(SIMULATOR_LIBRARIES))
+        self.assertIn("20 passed, 0 failed", run(*command, cwd=self.home))
+        self.assertNotRegex(run("ldd", command[0]), "grpc|protobuf|ssl")
+        header = source / "sessions.h"
+        header.write_text(header.read_text().replace("if (!std::exchange(session.fresh, false)) ", ""))
+        run("cmake", "--build", self.home / "build")
+        self.assertIn("has expired early", subprocess.run(command, cwd=self.home, capture_output=True, text=True).stdout)
 
     def test_only_the_public_headers_are_installed(self):
         def files(root):

@@ -146,7 +146,10 @@ TEST_F(DamageCombinations, UnreadablePaddingDoesNotHideTheCopyBeforeIt) {
 TEST_F(DamageCombinations, MisplacedSectorDoesNotReplaceTheEndOfTheLog) {
   may_refuse_to_start_ = true;  // if a valid record makes no sense in its place
   std::vector<Shape> shapes(std::begin(kShapes), std::end(kShapes));
-  shapes.push_back({"entries that fill sectors exactly", "v uuuuuuuuuuuuuuuuuuuu"});
+  // A sector holds four such entries, so one of these logs also ends exactly with a sector.
+  for (const char* steps :
+       {"v uuuuuuuuuuuuuuuuu", "v uuuuuuuuuuuuuuuuuu", "v uuuuuuuuuuuuuuuuuuu", "v uuuuuuuuuuuuuuuuuuuu"})
+    shapes.push_back({"entries that fill sectors exactly", steps});
   for (const Shape& shape : shapes) {
     const Image image = Write(shape).complete;
     Search(image, image.Misplacements(), 1);

@@ -428,7 +428,7 @@ TEST_F(PlainStubTest, InvalidUtf8IsRejectedAndReportedToTheProgramInsteadOfStand
   const grpc::Status status = stub->RequestVote(&context, request, &response);
   EXPECT_EQ(testing::internal::GetCapturedStderr(), "");
   EXPECT_GT(errors, 0);
-  EXPECT_EQ(status.error_code(), grpc::StatusCode::INTERNAL);
+  EXPECT_EQ(status.error_code(), grpc::StatusCode::INVALID_ARGUMENT);
 }
 
 TEST_F(PlainStubTest, MalformedRequestIsRejectedAndNotHandled) {

@@ -70,10 +70,10 @@ TEST(Wire, ReadIndex) {
 }
 
 TEST(Wire, Header) {
-  const MessageHeader header{"c", "n3", "i", "j", /*wants_peer_info=*/true, {"k"}, /*run_id=*/7, {{2}, {9}}};
+  const MessageHeader header{"c", "n3", "i", "j", /*wants_peer_info=*/true, {"k"}, /*run_id=*/7, {{2}, {9}}, "app"};
   ExpectGolden<pb::IdentifyRequest>(
       IdentifyRequest{"a", header},
-      "0a 01 61  12 18 [0a 01 63  12 02 6e33  1a 01 69  22 01 6a  28 07  30 09  38 02  42 01 6b  48 01]");
+      "0a 01 61  12 1d [0a 01 63  12 02 6e33  1a 01 69  22 01 6a  28 07  30 09  38 02  42 01 6b  48 01  52 03 617070]");
 }
 
 TEST(Wire, IdentifyResponse) {

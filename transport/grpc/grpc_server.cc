@@ -83,7 +83,8 @@ size_t LongestName(const Request& request) {
   const MessageHeader& header = HeaderOf(request);
   const auto* join = std::get_if<JoinRequest>(&request);
   return std::max({SenderOf(request).size(), header.to.size(), header.cluster_id.size(), header.incarnation.size(),
-                   header.to_incarnation.size(), join == nullptr ? 0 : join->address.size()});
+                   header.to_incarnation.size(), header.application.size(),
+                   join == nullptr ? 0 : join->address.size()});
 }
 
 }  // namespace

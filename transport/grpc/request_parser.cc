@@ -55,7 +55,7 @@ absl::Status ParseWithinLimit(grpc::ByteBuffer& bytes, google::protobuf::Message
     grpc::ProtoBufferReader reader(&bytes);
     if (message.ParseFromZeroCopyStream(&reader)) return absl::OkStatus();
   }
-  return absl::InternalError("the request cannot be parsed");
+  return absl::InvalidArgumentError("the request cannot be parsed");
 }
 
 }  // namespace

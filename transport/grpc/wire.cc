@@ -67,24 +67,24 @@ absl::StatusOr<Entries> DecodeEntries(Index prev, google::protobuf::RepeatedPtrF
 pb::FetchEntriesResponse::AnchorStatus EncodeAnchorStatus(AnchorStatus anchor) {
   switch (anchor) {
     case AnchorStatus::kHeld:
-      return pb::FetchEntriesResponse::HELD;
+      return pb::FetchEntriesResponse::ANCHOR_STATUS_HELD;
     case AnchorStatus::kReplaced:
-      return pb::FetchEntriesResponse::REPLACED;
+      return pb::FetchEntriesResponse::ANCHOR_STATUS_REPLACED;
     case AnchorStatus::kCompacted:
-      return pb::FetchEntriesResponse::COMPACTED;
+      return pb::FetchEntriesResponse::ANCHOR_STATUS_COMPACTED;
     case AnchorStatus::kMissing:
       break;
   }
-  return pb::FetchEntriesResponse::MISSING;
+  return pb::FetchEntriesResponse::ANCHOR_STATUS_MISSING;
 }
 
 AnchorStatus DecodeAnchorStatus(pb::FetchEntriesResponse::AnchorStatus anchor) {
   switch (anchor) {
-    case pb::FetchEntriesResponse::HELD:
+    case pb::FetchEntriesResponse::ANCHOR_STATUS_HELD:
       return AnchorStatus::kHeld;
-    case pb::FetchEntriesResponse::REPLACED:
+    case pb::FetchEntriesResponse::ANCHOR_STATUS_REPLACED:
       return AnchorStatus::kReplaced;
-    case pb::FetchEntriesResponse::COMPACTED:
+    case pb::FetchEntriesResponse::ANCHOR_STATUS_COMPACTED:
       return AnchorStatus::kCompacted;
     default:
       return AnchorStatus::kMissing;
@@ -101,6 +101,7 @@ void EncodeHeader(const MessageHeader& header, pb::Header& message) {
   message.set_to_held_term(header.to_held.term.value);
   for (const std::string& key : header.admission_keys) message.add_admission_keys(key);
   message.set_wants_peer_info(header.wants_peer_info);
+  if (!header.application.empty()) message.set_application(header.application);
 }
 
 MessageHeader DecodeHeader(pb::Header& message) {
@@ -111,7 +112,8 @@ MessageHeader DecodeHeader(pb::Header& message) {
           .wants_peer_info = message.wants_peer_info(),
           .admission_keys = {message.admission_keys().begin(), message.admission_keys().end()},
           .run_id = message.from_run_id(),
-          .to_held = {.term = {message.to_held_term()}, .index = {message.to_held_index()}}};
+          .to_held = {.term = {message.to_held_term()}, .index = {message.to_held_index()}},
+          .application = std::move(*message.mutable_application())};
 }
 
 void EncodePeerInfo(const PeerInfo& info, pb::PeerInfo& message) {

@@ -37,6 +37,7 @@ struct MessageHeader {
   // The position of a committed entry that the receiver is known to have stored. If the receiver's log now ends before
   // that entry, the receiver has lost data, for example because its data directory was replaced by an old copy.
   LogPosition to_held = {};
+  std::string application = {};  // the name of the sender's application, or empty if it has none
 
   bool operator==(const MessageHeader&) const = default;
 };

@@ -72,6 +72,10 @@ class RawStateMachine {
   // Returns a hash of the whole state, which nodes compare to detect that their states differ. With nullopt, they
   // compare the results of Apply. Called after every entry, so update the hash in Apply instead of computing it here.
   virtual std::optional<uint64_t> running_digest() const { return std::nullopt; }
+  // Passes a call of StateMachine::Tick on. Used only with Traits::has_request_ids. An error stops the node.
+  virtual absl::StatusOr<std::optional<std::string>> Tick(Duration /*elapsed*/) const {
+    return std::optional<std::string>();
+  }
 
   // Unlike the other methods, the next two are called from any thread and at any time.
   // Returns an estimate of the memory that the state needs, for NodeLimits::memory_bytes.

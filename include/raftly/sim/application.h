@@ -106,7 +106,7 @@ class Application {
   virtual std::string Read(const Machine& machine, std::string_view query) = 0;
 
   // Returns the options of the application's nodes in production. The simulator uses small sizes and short times. It
-  // changes them by the same factors by which these options differ from the defaults.
+  // changes them by the same factors by which these options differ from the defaults. It uses tick_interval as it is.
   virtual NodeOptions Options() { return {}; }
 
   // ---- Checks. A status other than OK fails the run, and the report shows its message.
@@ -114,7 +114,7 @@ class Application {
   // Runs on every node after each applied entry and after each loaded snapshot.
   virtual absl::Status CheckInvariants(const Machine&) { return absl::OkStatus(); }
   // Returns the initial state of the model (see model.h). Without a model, linearizability is not checked. The model
-  // sees only the requests of clients, so commands from background work must not change any response.
+  // sees only the requests of clients, so the commands of StateMachine::Tick must not change any response.
   virtual std::unique_ptr<Model> NewModel() { return nullptr; }
   // Partitions the history: returns the keys, accounts or other objects that the request reads or changes. Requests
   // that are not connected by common keys are checked separately, each group with a new model. An empty list stands for
@@ -148,8 +148,8 @@ class Application {
   }
   // Runs when a client receives a response or gives up. Later requests can use what the client has learned.
   virtual absl::Status OnCompleted(const Operation&) { return absl::OkStatus(); }
-  // Checks what background work must achieve once the faults have ended and the clients have stopped. The run continues
-  // until the status is OK. If that takes too long, the run fails for lack of progress.
+  // Checks what StateMachine::Tick must achieve once the faults have ended and the clients have stopped. The run
+  // continues until the status is OK. If that takes too long, the run fails for lack of progress.
   virtual absl::Status CheckEventually(const Machine&) { return absl::OkStatus(); }
   // Runs at the end of a run, on one node that has applied all committed entries, if there is such a node.
   virtual absl::Status CheckFinalState(const Machine&, const History&) { return absl::OkStatus(); }
@@ -162,8 +162,8 @@ class Application {
   // Runs on the node that receives a write. The method may change the command, or answer from the node's local state.
   // Each attempt of a write calls this method, and the node may be a follower whose state is out of date.
   virtual Proposal BeforePropose(const Machine&, std::string command) { return {std::move(command)}; }
-  // Starts background work on a node, such as a timer that proposes commands. The simulator destroys the returned
-  // object when the node's process ends. No timer or callback of that node runs afterwards.
+  // Internal: Raftly's own server starts its background work here. Applications use StateMachine::Tick. The simulator
+  // destroys the returned object when the node's process ends. No timer or callback of that node runs afterwards.
   virtual std::shared_ptr<void> StartBackgroundWork(Machine&, RaftNode&, EventLoop&) { return nullptr; }
 
   // Whether the simulator makes snapshots take longer, so that nodes apply entries between the calls of

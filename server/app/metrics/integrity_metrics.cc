@@ -1,5 +1,7 @@
 #include "server/app/metrics/integrity_metrics.h"
 
+#include "library/metrics.h"
+
 namespace raftly {
 
 IntegrityMetrics::IntegrityMetrics(prometheus::Registry& registry)
@@ -7,7 +9,7 @@ IntegrityMetrics::IntegrityMetrics(prometheus::Registry& registry)
                  .Name("raftly_corruptions_total")
                  .Help("Times that the running node found corrupt or unreadable data, by place")
                  .Register(registry),
-             {}, "place", {"state", "log", "snapshot", "metadata"}),
+             {}, "place", CorruptionPlaceNames()),
       differences_(AddCounter(registry, "raftly_state_differences_total",
                               "Times that the state of a peer began to differ from the state of this leader")) {}
 

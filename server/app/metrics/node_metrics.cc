@@ -5,29 +5,12 @@
 #include <utility>
 #include <variant>
 
+#include "library/metrics.h"
 #include "raft/state/errors.h"
 #include "raftly/advanced/check.h"
 
 namespace raftly {
 namespace {
-
-// How a proposal ended. The order must match the label values in OutcomeNames.
-enum ProposalOutcome : size_t {
-  kCommitted,
-  kOverwritten,
-  kTimedOut,
-  kNotLeader,
-  kQueueFull,
-  kDiskFull,
-  kMemoryFull,
-  kStopping,
-  kFailed
-};
-const std::vector<std::string>& OutcomeNames() {
-  static const std::vector<std::string> names = {"committed", "overwritten", "timed_out", "not_leader", "queue_full",
-                                                 "disk_full", "memory_full", "stopping",  "failed"};
-  return names;
-}
 
 enum FailureKind : size_t { kUnreachable, kNoAnswer, kCancelled, kRejectedByPeer, kOther };
 const std::vector<std::string>& FailureKindNames() {
@@ -47,41 +30,6 @@ const std::vector<std::string>& InvalidMessageNames() {
                                                  "wrong_answer",
                                                  "misdirected"};
   return names;
-}
-
-double StateNumber(Role role) {
-  switch (role) {
-    case Role::kFollower:
-      return 0;
-    case Role::kPreCandidate:
-    case Role::kCandidate:
-      return 1;
-    case Role::kLeader:
-      return 2;
-  }
-  return 0;
-}
-
-// Maps a proposal's status to its `outcome` label. A shutdown and a disk failure both give the status Unavailable, so
-// `disk_failed` is needed to tell them apart.
-ProposalOutcome OutcomeOf(const absl::Status& status, bool disk_failed) {
-  switch (status.code()) {
-    case absl::StatusCode::kOk:
-      return kCommitted;
-    case absl::StatusCode::kAborted:
-      return kOverwritten;
-    case absl::StatusCode::kDeadlineExceeded:
-      return kTimedOut;
-    case absl::StatusCode::kFailedPrecondition:
-      return kNotLeader;
-    case absl::StatusCode::kResourceExhausted:
-      if (IsMemoryFull(status)) return kMemoryFull;
-      return IsDiskFull(status) ? kDiskFull : kQueueFull;
-    case absl::StatusCode::kUnavailable:
-      return disk_failed ? kFailed : kStopping;
-    default:
-      return kFailed;
-  }
 }
 
 FailureKind KindOf(const absl::Status& why) {
@@ -146,7 +94,7 @@ NodeMetrics::NodeMetrics(prometheus::Registry& registry, NodeId self)
       proposal_duration_(AddHistogram(registry, "raftly_proposal_duration_seconds",
                                       "Time from a proposal until it is committed and applied at this node",
                                       ExponentialBuckets(0.0001, 16))),
-      proposals_(ProposalFamily(registry), {}, "outcome", OutcomeNames()),
+      proposals_(ProposalFamily(registry), {}, "outcome", ProposalOutcomeNames()),
       rejected_(RejectedFamily(registry), {}, "reason", InvalidMessageNames()),
       lags_(prometheus::BuildHistogram()
                 .Name("raftly_replication_lag")

@@ -29,6 +29,45 @@ TEST(SecondCluster, RefusesClientsLongAfterTheLastCall) {
   EXPECT_FALSE(a.node.CheckServesClients().ok());
 }
 
+TEST(SecondCluster, IsNotShownByAnotherApplication) {
+  FaultyFiles files;
+  NodeConfig config = EmptyNodeWith({});
+  config.application = "jobs";
+  ScriptedNode a(std::move(config), files);
+  ASSERT_TRUE(a.node.Start().ok());
+  a.loop.Advance(1s);
+  IdentifyRequest call = CallOfTheFirstCluster();
+  call.header.application = "counter";
+  a.transport.Deliver(call);
+  a.loop.Advance(1s);
+  EXPECT_TRUE(a.node.CheckServesClients().ok());
+}
+
+TEST(SecondCluster, AnotherApplicationNeitherSetsNorLiftsAVeto) {
+  for (const bool has_veto : {false, true}) {
+    FaultyFiles files;
+    NodeConfig config = EmptyNodeWith({"b", "c"});
+    config.application = "jobs";
+    ScriptedNode a(std::move(config), files);
+    bool campaigns = false;
+    a.transport.peers = [&](const Request& request, ReplyFn) {
+      EXPECT_EQ(HeaderOf(request).application, "jobs");
+      campaigns |= std::holds_alternative<VoteRequest>(request);
+    };
+    ASSERT_TRUE(a.node.Start().ok());
+    IdentifyRequest call = CallOfTheFirstCluster();
+    call.from = "unlisted";
+    if (has_veto) {
+      a.transport.Deliver(call);
+      call.header = {.to = "a", .incarnation = UniqueId(4, 4)};  // from the same application, this would lift the veto
+    }
+    call.header.application = "counter";
+    a.transport.Deliver(call);
+    a.loop.Advance(10s);
+    EXPECT_EQ(campaigns, !has_veto);
+  }
+}
+
 TEST(SecondCluster, NodeThatWasToldThatItsClusterExistsKeepsServing) {
   FaultyFiles files;
   NodeConfig config = EmptyNodeWith({});

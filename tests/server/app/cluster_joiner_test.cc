@@ -24,12 +24,11 @@ class Joining : public ::testing::Test {
       if (from_raftly_) response.set_header("Raftly-Node", "node1");
       if (++requests == 2) gives_up.set_value(false);
     });
-    Options options;
+    Options options{.id = "node2"};
     options.join = *ParseServerUrl("http://127.0.0.1:" + std::to_string(cluster.bind_to_any_port("127.0.0.1")));
     std::jthread listener([&] { cluster.listen_after_bind(); });
     ClusterJoiner joiner(options, /*incarnation=*/"", /*token=*/"",
-                         {.is_member = [] { return false; },
-                          .has_joined_before = [this] { return has_joined_before_; },
+                         {.status = [this] { return status_; },
                           .introduce = [](const auto&) {},
                           .tls = nullptr,
                           .on_rejected = [&](const absl::Status&) { gives_up.set_value(true); }},
@@ -41,7 +40,7 @@ class Joining : public ::testing::Test {
   }
 
   bool from_raftly_ = true;
-  bool has_joined_before_ = false;
+  NodeStatus status_{.id = "node2", .may_vote = false};
   const Logger log_{"node2", LogLevel::kError};
 };
 
@@ -55,7 +54,7 @@ TEST_F(Joining, NodeRetriesAfterTheErrorOfAProxy) {
 }
 
 TEST_F(Joining, MemberKeepsRunningIfItsTokenIsRejected) {
-  has_joined_before_ = true;
+  status_.members = std::make_shared<Members>(Members{.nodes = {{"node2", {}}}});
   EXPECT_FALSE(GivesUpAfter(401));
 }
 

@@ -1,0 +1,97 @@
+// Tests the parts around a node that the simulator shares with raftly::Node: the leader's timer and the graceful stop.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <stdexcept>
+
+#include "chaos/sim/simulation.h"
+
+namespace raftly {
+namespace {
+
+using namespace std::chrono_literals;
+
+// Every command is a number of nanoseconds, which it adds.
+struct Stopwatch : MemoryStateMachine {
+  std::optional<std::string> Tick(Duration elapsed) const override {
+    if (throws) throw std::runtime_error("no time");
+    return std::to_string(elapsed.count());
+  }
+  std::string Apply(std::string_view command) override {
+    shown += Duration(std::stoll(std::string(command)));
+    return "";
+  }
+  std::string Save() const override { return std::to_string(shown.count()); }
+  void Load(std::string_view state) override { shown = Duration(std::stoll(std::string(state))); }
+
+  Duration shown{};
+  bool throws = false;
+};
+
+struct StopwatchTest : sim::Application<Stopwatch> {
+  std::unique_ptr<Stopwatch> NewStateMachine() override { return std::make_unique<Stopwatch>(); }
+  NodeOptions Options() override { return {.tick_interval = 50ms}; }
+  uint64_t Digest(const Stopwatch& watch) override { return HashOf(watch.Save()); }
+  sim::Request NextRequest(Random&, const sim::Client&) override { return sim::Request::Write("0"); }
+  std::string Read(const Stopwatch&, std::string_view) override { return ""; }
+};
+
+template <class App>
+std::string ViolationOf(std::vector<Fault> faults, uint64_t seed = 1) {
+  Settings settings;
+  settings.faults = std::move(faults);
+  settings.chaos_duration = 10s;
+  settings.quiet_duration = 4s;
+  settings.fault_interval = settings.fault_duration = 600ms;
+  settings.clock_drift_ppm = 0;
+  return RunSimulation(sim::FactoryOf<App>(), {.seed = seed, .protections = {}}, settings).violation;
+}
+
+TEST(Tick, ElapsedTimeAdvancesButNeverOutrunsTrueTime) {
+  struct Checked : StopwatchTest {
+    void OnClusterCreated(const std::function<Time()>& clock) override { now = clock; }
+    absl::Status OnApplied(int, const Entry&, const Stopwatch& watch) override {
+      return Time(watch.shown) <= now() ? absl::OkStatus() : absl::InternalError("the stopwatch is fast");
+    }
+    absl::Status CheckEventually(const Stopwatch& watch) override {
+      return watch.shown > 2s ? absl::OkStatus() : absl::InternalError("the stopwatch stands still");
+    }
+    std::function<Time()> now;
+  };
+  for (uint64_t seed = 1; seed <= 10; ++seed) {
+    EXPECT_EQ(ViolationOf<Checked>(
+                  {Fault::kCrashLeader, Fault::kIsolateLeader, Fault::kPause, Fault::kTransferLeadership}, seed),
+              "");
+  }
+}
+
+TEST(Tick, PauseOfTheLeaderDoesNotCount) {
+  struct Checked : StopwatchTest {
+    absl::Status OnApplied(int node, const Entry& entry, const Stopwatch& watch) override {
+      auto& [index, shown] = last[node];
+      const bool jumps = entry.index == index + 1 && watch.shown > shown + 75ms;
+      last[node] = {entry.index, watch.shown};
+      return jumps ? absl::InternalError("the stopwatch has jumped") : absl::OkStatus();
+    }
+    std::map<int, std::pair<Index, Duration>> last;
+  };
+  for (uint64_t seed = 1; seed <= 10; ++seed) EXPECT_EQ(ViolationOf<Checked>({Fault::kPause}, seed), "");
+}
+
+TEST(Tick, ExceptionIsReported) {
+  struct Throwing : StopwatchTest {
+    std::unique_ptr<Stopwatch> NewStateMachine() override {
+      auto watch = std::make_unique<Stopwatch>();
+      watch->throws = true;
+      return watch;
+    }
+  };
+  EXPECT_THAT(ViolationOf<Throwing>({}), testing::HasSubstr("Tick threw an exception: no time"));
+}
+
+TEST(GracefulStop, KeepsTheClusterSafeAndLive) {
+  for (uint64_t seed = 1; seed <= 10; ++seed) EXPECT_EQ(ViolationOf<StopwatchTest>({Fault::kCleanStop}, seed), "");
+}
+
+}  // namespace
+}  // namespace raftly
