@@ -44,8 +44,7 @@ std::string JsonStrings(const Strings& strings) {
   return out + "]";
 }
 
-// Limits for the nesting depth and the number of values in a document. All nodes must use the same limits, or some
-// would reject a JSON command in the Raft log that others apply.
+// Limits for the nesting depth and the number of values in a document.
 inline constexpr size_t kMaxJsonDepth = 64;
 inline constexpr size_t kMaxJsonValues = 200'000;
 
@@ -189,5 +188,14 @@ class JsonObject {
   JsonDocument* document_ = nullptr;
   Value* value_ = nullptr;
 };
+
+// JSON strings can hold only UTF-8. So a field NAME that may contain any bytes has the alternative NAME_base64.
+
+// Appends "NAME":"…" if `bytes` is UTF-8, and otherwise "NAME_base64":"…".
+void AppendBytesField(std::string& out, std::string_view name, std::string_view bytes);
+// Reads either field, and returns nullopt if both are absent. Reports an error if both are present.
+std::optional<std::string> FindBytes(const JsonObject& object, std::string_view name);
+// The same for a required field.
+std::string GetBytes(const JsonObject& object, std::string_view name);
 
 }  // namespace raftly

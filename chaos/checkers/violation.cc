@@ -229,6 +229,8 @@ constexpr KindOfViolation kKindsOfViolation[] = {
      "lease: the leases that end at index {index} have the keys [{expected}], but {key} still exists"},
     {Violation::kLeaseEndMisreported, properties::kLease,
      "lease: the leases that end at index {index} have the keys [{expected}], but watchers see [{actual}]"},
+    {Violation::kKeyExpiredEarly, properties::kLease,
+     "lease: the key {key} expired {time} ms after it was written, but its time to live is {limit} ms"},
 };
 static_assert(std::size(kKindsOfViolation) == Violation::kKindCount, "each kind needs a text");
 

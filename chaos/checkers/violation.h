@@ -172,6 +172,7 @@ struct Violation {
     kAbsentLeaseRenewed,
     kKeyOutlivesLease,
     kLeaseEndMisreported,
+    kKeyExpiredEarly,
     kKindCount,
   };
 

@@ -12,7 +12,9 @@ void ExactlyOnceChecker::OnApplied(const Entry& entry, const KvMachine& machine)
   if (entry.type != EntryType::kNormal) return;
   const Command command = DecodeCommand(entry.data.view());
   // Skip keep-alives and read-only transactions: unlike writes, they may be executed again when a client retries them.
-  if (command.op == Command::Op::kKeepAlive || (command.transaction && IsReadOnly(*command.transaction))) return;
+  if (command.op == Command::Op::kKeepAlive ||
+      (command.op == Command::Op::kTransaction && IsReadOnly(command.transaction)))
+    return;
   // A refused attempt must have no effect, so it adds nothing to the sums.
   if (machine.refused_last_command()) return;
   if (!command.idempotency_key.empty()) first_index_by_hash_.try_emplace(command_hashes_.back(), entry.index);
@@ -22,8 +24,8 @@ void ExactlyOnceChecker::OnApplied(const Entry& entry, const KvMachine& machine)
 }
 
 void ExactlyOnceChecker::Count(const Command& command, bool is_duplicate, Index at, const KvMachine& machine) {
-  if (command.transaction) {
-    for (const auto* steps : {&command.transaction->then, &command.transaction->otherwise}) {
+  if (command.op == Command::Op::kTransaction) {
+    for (const auto* steps : {&command.transaction.then, &command.transaction.otherwise}) {
       for (const auto& step : *steps) sums_[step.key].only_added_to = false;
     }
     return;

@@ -30,7 +30,8 @@ std::string RequestText(const Operation& operation) {
   switch (operation.kind) {
     case Kind::kPut:
       return absl::StrCat("put ", operation.key, " = ", Quoted(operation.value),
-                          operation.lease != 0 ? absl::StrCat(" with lease ", operation.lease) : "");
+                          operation.lease != 0 ? absl::StrCat(" with lease ", operation.lease) : "",
+                          operation.ttl_ms != 0 ? absl::StrCat(" for ", operation.ttl_ms, " ms") : "");
     case Kind::kAppend:
       return absl::StrCat("append ", operation.key, " + ", Quoted(operation.value));
     case Kind::kAdd:

@@ -57,7 +57,7 @@ struct Operation {
   // The lease that a keep-alive or a revocation names, or to which a put attaches its key; 0 if there is none. The id
   // of a lease is the version of its grant.
   uint64_t lease = 0;
-  uint64_t ttl_ms = 0;         // for a grant
+  uint64_t ttl_ms = 0;         // for a grant, and for a put whose key expires
   bool no_such_lease = false;  // true if the operation was rejected because `lease` had ended
   // True if the client never learned the outcome, but the simulator knows that no attempt was committed.
   bool never_committed = false;

@@ -29,11 +29,15 @@ KvApplication::KvApplication(const sim::Profile& profile, const Protections& pro
     : protections_(protections),
       features_(ChooseFeatures(profile)),
       workload_(profile, features_.shares),
-      exactly_once_([this](const Violation& violation) { violation_.Update(ViolationError(violation)); }),
-      watches_([this](const Violation& violation) { violation_.Update(ViolationError(violation)); }),
+      exactly_once_([this](const Violation& violation) { Report(violation); }),
+      watches_([this](const Violation& violation) { Report(violation); }),
       leases_(profile.clock_drift_ppm),
       repeating_caller_(Mix64(profile.seed ^ 0x2e9ea7), features_.saved_responses.ttl_ms * 1ms, features_.clock_every,
-                        [this](const Violation& violation) { violation_.Update(ViolationError(violation)); }) {}
+                        [this](const Violation& violation) { Report(violation); }) {}
+
+void KvApplication::Report(const Violation& violation) {
+  violation_.Update(ViolationError(WithCommandText(violation)));
+}
 
 KvApplication::Features KvApplication::ChooseFeatures(const sim::Profile& profile) {
   Features features;
@@ -44,6 +48,11 @@ KvApplication::Features KvApplication::ChooseFeatures(const sim::Profile& profil
   if (Random leases(Mix64(profile.seed ^ 0x1ea5e5)); leases.Chance(750)) {
     features.shares.lease_permille = static_cast<uint32_t>(leases.Between(int64_t{200}, int64_t{700}));
     features.lease_clock_every = leases.Between(100ms, 1s);
+  }
+  if (Random expiry(Mix64(profile.seed ^ 0x771)); expiry.Chance(600)) {
+    // If such writes are rare and there are no leases, the cluster's clock is often idle before a write.
+    features.shares.expiry_permille = 2U << expiry.Below(7);
+    if (features.lease_clock_every == Duration(0)) features.lease_clock_every = expiry.Between(100ms, 1s);
   }
   if (!random.Chance(700)) return features;
   features.clock_every = random.Between(500ms, 5s);
@@ -92,7 +101,8 @@ absl::Status KvApplication::OnCompleted(const sim::Operation& completed) {
   if (completed.outcome == sim::Operation::Outcome::kOk) {
     const absl::StatusOr<WriteOutcome> answer = DecodeOutcome(completed.response, completed.index.value_or(Index{}));
     if (answer.ok() && answer->kind == WriteOutcome::Kind::kTooLate) {
-      return ViolationError({.kind = Violation::kRefusedAsTooLate, .command = completed.request.command});
+      return ViolationError(
+          {.kind = Violation::kRefusedAsTooLate, .command = EncodedCommandText(completed.request.command)});
     }
     const absl::Status taken = answer.ok() ? TakeAnswer(*answer, operation) : answer.status();
     if (!taken.ok()) return MalformedResponse(taken);
@@ -208,7 +218,8 @@ void KvApplication::OnRestored(const KvMachine& machine, Index index) {
                               .key = std::string(key),
                               .value = std::string(found.value.view()),
                               .version = found.version.value,
-                              .lease = found.lease.value});
+                              .lease = found.lease.value,
+                              .ttl_ms = found.expires_ms == 0 ? 0 : kMinTtlMs});
   });
   exactly_once_.OnRestored(machine, index);
   leases_.OnRestored(machine);

@@ -77,6 +77,7 @@ class KvApplication : public sim::Application<KvMachine> {
     TickIntervals Ticks() const;
   };
   static Features ChooseFeatures(const sim::Profile& profile);
+  void Report(const Violation& violation);
 
   const Protections protections_;
   const Features features_;

@@ -28,7 +28,8 @@ void LeaveOutUnread(Operations& operations) {
     if (operation->outcome == Operation::Outcome::kOk && operation->version) known.insert(*operation->version);
   }
   for (const Operation* operation : operations) {
-    if (operation->transaction || operation->kind == Kind::kAdd || operation->lease != 0) return;
+    if (operation->transaction || operation->kind == Kind::kAdd || operation->lease != 0 || operation->ttl_ms != 0)
+      return;
     const bool rejected = operation->outcome == Operation::Outcome::kRejected;
     if (rejected && (!operation->version || !known.contains(*operation->version))) return;
     const auto& value = operation->kind == Kind::kGet ? operation->value : operation->found;
@@ -188,11 +189,11 @@ class MapState final : public sim::Model {
  private:
   const Operation& Details(const sim::Operation& operation) const { return history_[operation.number - 1]; }
   // Whether the store could refuse this write now. It can always refuse a retry whose record it may have dropped, and a
-  // lease may end at any moment.
+  // lease or a key may expire at any moment.
   bool MayHaveNoEffect(const sim::Operation& write) const {
     Operation rejected = Details(write);
-    const auto is_leased = [](const MapModel::Key& key) { return key.lease != 0; };
-    if (write.request.retry || rejected.lease != 0 || std::ranges::any_of(state_.keys, is_leased)) return true;
+    const auto may_vanish = [](const MapModel::Key& key) { return key.lease != 0 || key.expires; };
+    if (write.request.retry || rejected.lease != 0 || std::ranges::any_of(state_.keys, may_vanish)) return true;
     rejected.outcome = Operation::Outcome::kRejected;
     MapModel::State unchanged = state_;
     return model_->Happen({.operation = &rejected}, unchanged);

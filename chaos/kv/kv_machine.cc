@@ -36,11 +36,8 @@ std::optional<std::string> ValueIn(const KvStore& store, std::string_view key) {
 }
 
 std::string PutCommand(std::string_view key, std::string_view value, const Condition& condition) {
-  return EncodePut(key, value, condition).value_or("");
-}
-
-std::string AppendCommand(std::string_view key, std::string_view word, const Condition& condition) {
-  return EncodeAppend(key, word, condition).value_or("");
+  return EncodeCommand(
+      {.op = Command::Op::kPut, .key = std::string(key), .value = std::string(value), .if_version = condition});
 }
 
 }  // namespace raftly

@@ -67,6 +67,5 @@ inline const KvMachine& AsKvMachine(const RawStateMachine& machine) { return sta
 // Shorthands for the encoders in server/kv/store/command.h. They return an empty string instead of an error, so use
 // them only with keys and values that are known to be valid.
 std::string PutCommand(std::string_view key, std::string_view value, const Condition& condition = {});
-std::string AppendCommand(std::string_view key, std::string_view word, const Condition& condition = {});
 
 }  // namespace raftly

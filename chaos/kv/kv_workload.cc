@@ -50,7 +50,8 @@ Operation KvWorkload::Next(Random& random, const sim::Client& client) {
     state.leases.Reseed(Mix64(seed));
   }
   ++values_;
-  if (!state.leases.MaybeReplace(operation, values_, shares_.lease_permille))
+  if (!state.leases.MaybeUseExpiringKey(operation, values_, shares_.expiry_permille) &&
+      !state.leases.MaybeReplace(operation, values_, shares_.lease_permille))
     state.generator.Change(operation, values_, unknown_adds_ < kUnknownAdds);
   return operation;
 }
@@ -91,7 +92,8 @@ std::string KvWorkload::Describe() const {
   if (profile_.complex_clients == 0) return text;
   return absl::StrCat(text, "; ", profile_.complex_clients, " of the clients use the whole API, with ",
                       shares_.condition_permille, " conditions and ", shares_.transaction_permille,
-                      " transactions of 1000 writes, and leases in ", shares_.lease_permille, " of 1000 operations");
+                      " transactions of 1000 writes, and leases in ", shares_.lease_permille, " and expiring keys in ",
+                      shares_.expiry_permille, " of 1000 operations");
 }
 
 }  // namespace raftly

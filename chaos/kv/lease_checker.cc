@@ -35,9 +35,11 @@ absl::Status CheckDeleted(const std::set<std::string>& keys, Index at, const KvM
 absl::Status LeaseChecker::OnApplied(const Entry& entry, const KvMachine& machine, Time now) {
   if (entry.index <= checked_) return absl::OkStatus();
   checked_ = entry.index;
-  if (live_.empty() && machine.store().stats().leases == 0) return absl::OkStatus();
+  const KvStats stats = machine.store().stats();
+  if (live_.empty() && expiring_.empty() && stats.leases == 0 && stats.expiring_keys == 0) return absl::OkStatus();
   const Command command = entry.type == EntryType::kNormal ? DecodeCommand(entry.data.view()) : Command();
   FollowCommand(command, entry.index, machine);
+  for (auto& [key, expiring] : expiring_) expiring.written = expiring.written.value_or(now);
 
   absl::Status status;
   const size_t ended = std::erase_if(live_, [&](LeaseId id) {
@@ -46,14 +48,29 @@ absl::Status LeaseChecker::OnApplied(const Entry& entry, const KvMachine& machin
     status.Update(CheckDuration(id));
     return true;
   });
-  const bool writes_keys = !command.key.empty() || command.transaction != nullptr;
+  const bool writes_keys = !command.key.empty() || command.op == Command::Op::kTransaction;
   if (ended == 0 && writes_keys) return status;
   std::set<std::string> doomed;
   for (const auto& [key, id] : attached_) {
     if (!live_.contains(id)) doomed.insert(key);
   }
   for (const std::string& key : doomed) attached_.erase(key);
+  if (command.op == Command::Op::kClock) status.Update(TakeExpiredKeys(machine, now, doomed));
   status.Update(CheckDeleted(doomed, entry.index, machine));
+  return status;
+}
+
+absl::Status LeaseChecker::TakeExpiredKeys(const KvMachine& machine, Time now, std::set<std::string>& expired) {
+  absl::Status status;
+  std::erase_if(expiring_, [&](const auto& one) {
+    const auto& [key, expiring] = one;
+    if (machine.Find(key)) return false;
+    expired.insert(key);
+    if (const Duration lasted = now - *expiring.written; !IsLongEnough(lasted, expiring.ttl))
+      status.Update(
+          ViolationError({.kind = Violation::kKeyExpiredEarly, .time = lasted, .limit = expiring.ttl, .key = key}));
+    return true;
+  });
   return status;
 }
 
@@ -67,6 +84,8 @@ void LeaseChecker::FollowCommand(const Command& command, Index at, const KvMachi
   if (!replaces_key || machine.ChangesAt(at).empty()) return;
   attached_.erase(command.key);
   if (command.lease) attached_.emplace(command.key, command.lease);
+  expiring_.erase(command.key);
+  if (command.ttl_ms != 0) expiring_[command.key].ttl = std::chrono::milliseconds(command.ttl_ms);
 }
 
 absl::Status LeaseChecker::OnCompleted(const Operation& operation) {
@@ -91,7 +110,7 @@ absl::Status LeaseChecker::CheckDuration(LeaseId id) const {
   const Lease& lease = leases_.at(id);
   if (!lease.renewed || !lease.expired) return absl::OkStatus();
   const Duration lasted = *lease.expired - *lease.renewed;
-  if (lasted + lease.ttl * clock_drift_ppm_ / 1'000'000 >= lease.ttl) return absl::OkStatus();
+  if (IsLongEnough(lasted, lease.ttl)) return absl::OkStatus();
   return ViolationError(
       {.kind = Violation::kLeaseExpiredEarly, .number = id.value, .time = lasted, .limit = lease.ttl});
 }
@@ -100,18 +119,24 @@ void LeaseChecker::OnRestored(const KvMachine& machine) {
   std::erase_if(leases_, [&](const auto& lease) { return !HasLease(machine, lease.first); });
   live_.clear();
   attached_.clear();
+  expiring_.clear();
   for (auto& [id, lease] : leases_) {
     lease = {.ttl = lease.ttl};
     live_.insert(id);
   }
-  machine.store().ForEach([&](std::string_view key, const VersionedValue& found) {
+  const KvStore::Page all = machine.store().List("", "", SIZE_MAX, SIZE_MAX);
+  for (const auto& [key, found] : all.keys) {
     if (found.lease) attached_.emplace(key, found.lease);
-  });
+    if (const auto remaining_ms = machine.store().RemainingMs(found))
+      expiring_[key].ttl = std::chrono::milliseconds(*remaining_ms);
+  }
 }
 
 absl::Status LeaseChecker::CheckAllEnded(const KvMachine& machine) {
-  const uint64_t count = machine.store().stats().leases;
-  return count == 0 ? absl::OkStatus() : absl::InternalError(absl::StrCat(count, " leases have not expired"));
+  const KvStats stats = machine.store().stats();
+  if (stats.leases > 0) return absl::InternalError(absl::StrCat(stats.leases, " leases have not expired"));
+  if (stats.expiring_keys > 0) return absl::InternalError(absl::StrCat(stats.expiring_keys, " keys have not expired"));
+  return absl::OkStatus();
 }
 
 }  // namespace raftly

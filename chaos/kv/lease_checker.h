@@ -3,6 +3,7 @@
 //   acknowledged. The checker uses the true time, and not the replicated clock.
 // - The entry that ends a lease deletes exactly the keys that are attached to it, and watchers see these deletions.
 // - A lease that nobody keeps alive expires.
+// - A key with a time to live lasts for at least that long after its write was first applied, and then expires.
 //
 // It sees each committed entry once, in log order, when the first node applies it.
 #pragma once
@@ -29,7 +30,7 @@ class LeaseChecker {
   absl::Status OnCompleted(const Operation& operation);
   // Continues with the leases in `machine`, which holds an earlier state.
   void OnRestored(const KvMachine& machine);
-  // Fails while `machine` has a lease.
+  // Fails while `machine` has a lease, or a key with a time to live.
   static absl::Status CheckAllEnded(const KvMachine& machine);
 
  private:
@@ -39,7 +40,15 @@ class LeaseChecker {
     std::optional<Time> expired = {};  // not set if a client revoked the lease
   };
 
+  struct ExpiringKey {
+    Duration ttl{};
+    std::optional<Time> written = {};  // after a restore, not set until the first entry is applied
+  };
+
   void FollowCommand(const Command& command, Index at, const KvMachine& machine);
+  // Moves the keys that a tick has deleted from `expiring_` to `expired`, and checks how long they have lasted.
+  absl::Status TakeExpiredKeys(const KvMachine& machine, Time now, std::set<std::string>& expired);
+  bool IsLongEnough(Duration lasted, Duration ttl) const { return lasted + ttl * clock_drift_ppm_ / 1'000'000 >= ttl; }
   absl::Status CheckDuration(LeaseId id) const;
 
   const int64_t clock_drift_ppm_;
@@ -47,6 +56,7 @@ class LeaseChecker {
   std::map<LeaseId, Lease> leases_;  // includes the leases that have ended
   std::set<LeaseId> live_;
   std::map<std::string, LeaseId> attached_;  // the lease of each key, according to the commands
+  std::map<std::string, ExpiringKey> expiring_;
 };
 
 }  // namespace raftly

@@ -20,7 +20,7 @@ bool LeaseGenerator::MaybeReplace(Operation& operation, uint64_t number, uint32_
   if (lease_ == 0) {
     // Leases are short, so that many of them expire while faults occur.
     operation.kind = Kind::kGrant;
-    operation.ttl_ms = kMinLeaseTtlMs + random_.Below(2000);
+    operation.ttl_ms = kMinTtlMs + random_.Below(2000);
   } else if (random_.Chance(300)) {
     operation.kind = random_.Chance(100) ? Kind::kRevoke : Kind::kKeepAlive;
     operation.lease = SomeLease();
@@ -40,6 +40,19 @@ void LeaseGenerator::ChooseKeyRequest(Operation& operation, uint64_t number) {
   if (random_.Chance(900)) operation.lease = SomeLease();
   // This is how a client takes a lock.
   if (random_.Chance(500)) operation.if_version = 0;
+}
+
+bool LeaseGenerator::MaybeUseExpiringKey(Operation& operation, uint64_t number, uint32_t permille) {
+  if (permille == 0 || !random_.Chance(permille)) return false;
+  operation.key = absl::StrCat("e", random_.Below(2));
+  operation.kind = random_.Chance(400) ? Kind::kGet : Kind::kPut;
+  operation.value.reset();
+  if (operation.kind == Kind::kGet) return true;
+  operation.value = absl::StrCat("v", number);
+  // Most puts do not replace a key, so that it gets the time to expire.
+  if (random_.Chance(800)) operation.if_version = 0;
+  if (operation.if_version || random_.Chance(800)) operation.ttl_ms = kMinTtlMs + random_.Below(2000);
+  return true;
 }
 
 uint64_t LeaseGenerator::SomeLease() { return previous_lease_ != 0 && random_.Chance(150) ? previous_lease_ : lease_; }

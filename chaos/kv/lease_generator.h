@@ -18,6 +18,8 @@ class LeaseGenerator {
   // In `permille` of 1000 calls, replaces the request in `operation` and returns true. A written value is derived from
   // `number`, so pass a different one in each call.
   bool MaybeReplace(Operation& operation, uint64_t number, uint32_t permille);
+  // The same for requests that write a key with a time to live, or read it.
+  bool MaybeUseExpiringKey(Operation& operation, uint64_t number, uint32_t permille);
   void Reseed(uint64_t seed) { random_ = Random(seed); }
   // Learns from a response that the client has a new lease, or that its lease has ended.
   void Learn(const Operation& operation);

@@ -89,7 +89,8 @@ bool MapModel::ObserveVersion(Key& key, std::optional<uint64_t> version, State& 
   if (!version) return true;
   if (key.version_known) return key.version == *version;
   if (*version <= key.version) return false;
-  key = {key.value, true, *version, key.lease};
+  key.version_known = true;
+  key.version = *version;
   state.last = std::max(state.last, *version);
   return true;
 }
@@ -121,13 +122,16 @@ void MapModel::EndLease(uint64_t lease, State& state) {
   }
 }
 
-// Ends the leases that must have expired before `operation`, because it found them or one of their keys gone.
+// Ends the leases and keys that must have expired before `operation`, because it found them or one of their keys gone.
 void MapModel::ExpireLeasesFor(const Operation& operation, State& state) const {
   if (operation.no_such_lease) return EndLease(operation.lease, state);
   if (IsLeaseRequest(operation)) return;
   const bool reports_key = operation.kind == Kind::kGet || operation.outcome == Operation::Outcome::kRejected;
   const std::optional<uint64_t> version_found = reports_key ? operation.version : operation.if_version;
-  if (version_found == 0u) EndLease(state.keys[IndexOf(operation.key)].lease, state);
+  if (version_found != 0u) return;
+  Key& key = state.keys[IndexOf(operation.key)];
+  if (key.expires) key = {};
+  EndLease(key.lease, state);
 }
 
 // ---- Operations ----------------------------------------------------------------------------------------------------
@@ -170,6 +174,7 @@ bool MapModel::Write(const Move& move, State& state) {
   }
   Set(key, value, version, state);
   key.lease = operation.lease;
+  key.expires = operation.ttl_ms != 0;
   return !operation.found || Is(key, operation.found);
 }
 

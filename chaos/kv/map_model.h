@@ -6,7 +6,8 @@
 // the key's version as unknown until a response reports it.
 //
 // The model has no clock, so a lease may expire at any moment. The model assumes the latest possible one: just before
-// the first operation that sees the lease or one of its keys gone. LeaseChecker checks the times.
+// the first operation that sees the lease or one of its keys gone. The same goes for a key with a time to live.
+// LeaseChecker checks the times.
 #pragma once
 
 #include <cstddef>
@@ -30,6 +31,7 @@ class MapModel {
     bool version_known = true;  // if false, we only know that the key's real version is greater than `version`
     uint64_t version = 0;       // 0 if the key is absent
     uint64_t lease = 0;         // 0 if the key has no lease
+    bool expires = false;       // whether the key has a time to live
 
     bool operator==(const Key&) const = default;
   };

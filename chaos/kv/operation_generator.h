@@ -20,7 +20,8 @@ class OperationGenerator {
   struct Shares {
     uint32_t condition_permille = 0;
     uint32_t transaction_permille = 0;
-    uint32_t lease_permille = 0;  // of all operations, not only of writes; LeaseGenerator chooses these
+    uint32_t lease_permille = 0;   // of all operations, not only of writes; LeaseGenerator chooses these
+    uint32_t expiry_permille = 0;  // likewise, for the keys that have a time to live
   };
 
   OperationGenerator(Shares shares, uint64_t seed) : shares_(shares), random_(seed) {}

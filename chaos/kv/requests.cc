@@ -1,6 +1,6 @@
 #include "chaos/kv/requests.h"
 
-#include <utility>
+#include <array>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
@@ -14,28 +14,11 @@ namespace {
 
 using Kind = Operation::Kind;
 
-std::string PlainCommand(const Operation& operation) {
-  const std::string value = operation.value.value_or("");
-  switch (operation.kind) {
-    case Kind::kPut:
-      return WithLease(PutCommand(operation.key, value, operation.if_version), LeaseId{operation.lease});
-    case Kind::kAppend:
-      return AppendCommand(operation.key, value, operation.if_version);
-    case Kind::kAdd:
-      return EncodeAdd(operation.key, std::stoll(value), operation.if_version);
-    case Kind::kTransaction:
-      return EncodeTransaction(*operation.transaction).value_or("");
-    case Kind::kGrant:
-      return EncodeGrant(operation.ttl_ms);
-    case Kind::kKeepAlive:
-      return EncodeKeepAlive(LeaseId{operation.lease});
-    case Kind::kRevoke:
-      return EncodeRevoke(LeaseId{operation.lease});
-    case Kind::kDelete:
-    case Kind::kGet:
-      break;
-  }
-  return EncodeDelete(operation.key, operation.if_version);
+Command::Op OpOf(Kind kind) {
+  using enum Command::Op;
+  // In the order of Operation::Kind.
+  static constexpr std::array kOps = {kPut, kDelete, kNoOp, kAppend, kAdd, kTransaction, kGrant, kKeepAlive, kRevoke};
+  return kOps.at(static_cast<size_t>(kind));
 }
 
 // Reads the response to a transaction, for example
@@ -48,7 +31,7 @@ absl::Status TakeResults(const std::string& json, Operation& operation) {
   for (const JsonObject& result : answer.Get<std::vector<JsonObject>>("results")) {
     operation.results.push_back({.key = result.Get<std::string>("key"),
                                  .version = result.Get<uint64_t>("version"),
-                                 .value = result.Find<std::string>("value")});
+                                 .value = FindBytes(result, "value")});
   }
   if (document.ok()) return absl::OkStatus();
   return absl::DataLossError(
@@ -58,8 +41,17 @@ absl::Status TakeResults(const std::string& json, Operation& operation) {
 }  // namespace
 
 std::string CommandOf(const Operation& operation, const std::string& idempotency_key, std::optional<Index> index) {
-  std::string command = PlainCommand(operation);
-  return idempotency_key.empty() ? command : WithIdempotencyKey(std::move(command), idempotency_key, index);
+  const bool adds = operation.kind == Kind::kAdd;
+  return EncodeCommand({.op = OpOf(operation.kind),
+                        .key = operation.key,
+                        .value = adds ? "" : operation.value.value_or(""),
+                        .delta = adds ? std::stoll(*operation.value) : 0,
+                        .if_version = operation.if_version,
+                        .transaction = operation.transaction ? *operation.transaction : Transaction(),
+                        .idempotency_key = idempotency_key,
+                        .idempotency_index = idempotency_key.empty() ? std::nullopt : index,
+                        .lease = {operation.lease},
+                        .ttl_ms = operation.ttl_ms});
 }
 
 absl::Status TakeAnswer(const WriteOutcome& answer, Operation& operation) {
@@ -78,11 +70,22 @@ std::string EncodedCommandText(std::string_view data) {
   const Command command = DecodeCommand(data);
   std::string text = ToString(command);
   if (command.op == Command::Op::kDelete) text = "delete " + command.key;
-  if (command.op == Command::Op::kTransaction) text = ToString(*command.transaction);
+  if (command.op == Command::Op::kTransaction) text = ToString(command.transaction);
   if (command.op == Command::Op::kNoOp) text = data.empty() ? "a no-op" : data;
   if (command.op == Command::Op::kPut && command.lease) absl::StrAppend(&text, " with lease ", command.lease.value);
+  if (command.op == Command::Op::kPut && command.ttl_ms != 0) absl::StrAppend(&text, " for ", command.ttl_ms, " ms");
   if (command.if_version.one_of) text += " if @" + absl::StrJoin(*command.if_version.one_of, ",");
   return text;
+}
+
+Violation WithCommandText(Violation violation) {
+  const Command command = DecodeCommand(violation.command);
+  if (command.op == Command::Op::kPut) {
+    violation.key = command.key;
+    violation.actual = command.value;
+  }
+  if (command.op != Command::Op::kNoOp) violation.command = EncodedCommandText(violation.command);
+  return violation;
 }
 
 }  // namespace raftly

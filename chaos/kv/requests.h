@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "absl/status/status.h"
+#include "chaos/checkers/violation.h"
 #include "chaos/kv/history.h"
 #include "server/kv/store/outcome.h"
 
@@ -19,5 +20,8 @@ std::string CommandOf(const Operation& operation, const std::string& idempotency
 absl::Status TakeAnswer(const WriteOutcome& answer, Operation& operation);
 // Describes an encoded command in a few words, such as "delete k if @7".
 std::string EncodedCommandText(std::string_view data);
+// If the violation has an encoded command, replaces it with its description. For a put, also sets the key and the
+// value.
+Violation WithCommandText(Violation violation);
 
 }  // namespace raftly

@@ -89,7 +89,7 @@ void NarrateRecovery(Narration& narration, const TraceEvent& event) {
       missing.push_back(entry);
       continue;
     }
-    const std::string read = now->command.starts_with('{') ? "garbled data" : EntryLabel(*now);
+    const std::string read = now->command.starts_with("\\x") ? "garbled data" : EntryLabel(*now);
     step.damage = absl::StrCat(node.id, " reads ", read, " from its disk instead of ", EntryLabel(entry),
                                ", and notices nothing.");
     step.text.Add(step.damage);

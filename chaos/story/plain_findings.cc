@@ -79,6 +79,8 @@ const char* PlainWordsFor(const Violation& violation) {
     case Violation::kLeaseExpiredEarly:
       return "Lease {number} has expired after {time} ms, although the cluster had promised {limit} ms. Its holder may "
              "still rely on a lock that another client can now take.";
+    case Violation::kKeyExpiredEarly:
+      return "The key {key} has expired after {time} ms, although the cluster had promised {limit} ms.";
     case Violation::kDisjointQuorums:
       return "Two lists of members are in use at once, and each can form a majority without any node of the other "
              "majority. Both majorities could elect a leader and commit different writes.";

@@ -174,6 +174,13 @@ groups:
         annotations:
           summary: "The data of {{ $labels.node }} uses more than 80% of -memory-limit-mib"
 
+      - alert: RaftlyTooManyLeases
+        expr: max by (job) (raftly:health_problem{kind="too_many_leases"})
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "An application has used more than 80% of its leases"
+
       - alert: RaftlyMemoryFull
         expr: >-
           max by (job) (raftly:health_problem{kind="memory_full"})

@@ -12,6 +12,8 @@
 //   const auto result = (*client)->Put("colour", "red", {.if_version = *version});
 //   if (const auto other = rc::ConflictingVersion(result.status())) std::cout << "the version is now " << *other;
 //
+// Keys are UTF-8. Values may contain any bytes.
+//
 // Every write carries a random 128-bit id in its Idempotency-Key header. If the cluster sees an id again, it returns
 // the original response instead of repeating the write. So the client can safely resend an unanswered write to another
 // node until the call's deadline. The cluster remembers each id for at least 60 seconds. The header also contains a
@@ -76,6 +78,9 @@ struct WriteOptions {
   // use at any time, because it contains the index of the first attempt.
   std::string idempotency_key = {};
   uint64_t lease = 0;  // for Put: the key is deleted when the lease with this id ends; 0: no lease
+  // For Put, and for Add if it creates the key: the key is deleted after this time (1 s to 365 days), and never
+  // earlier. A Put without it removes the key's time to live. It excludes `lease`.
+  std::optional<std::chrono::milliseconds> ttl = {};
 };
 
 struct ReadOptions {
@@ -123,9 +128,10 @@ struct Step {
   enum class Op { kGet, kPut, kDelete, kAdd, kAppend };
   Op op = Op::kGet;
   std::string key = {};
-  std::string value = {};  // for kPut: the new value; for kAppend: the text to append
-  int64_t delta = 0;       // for kAdd: the number to add
-  uint64_t lease = 0;      // for kPut: the lease to attach the key to
+  std::string value = {};                             // for kPut: the new value; for kAppend: the bytes to append
+  int64_t delta = 0;                                  // for kAdd: the number to add
+  uint64_t lease = 0;                                 // for kPut: the lease to attach the key to
+  std::optional<std::chrono::milliseconds> ttl = {};  // for kPut and kAdd: see WriteOptions::ttl
 };
 
 // An atomic if-then-else. If all `conditions` hold, the `then` steps run. If not, the `otherwise` steps run. A
@@ -220,9 +226,9 @@ class Client {
   // Put and Delete return the log index of the write. After a Put, this is also the key's version.
   absl::StatusOr<uint64_t> Put(const std::string& key, const std::string& value, const WriteOptions& options = {});
   absl::StatusOr<uint64_t> Delete(const std::string& key, const WriteOptions& options = {});
-  // Add and Append return the new value. A key that does not exist counts as 0 or as empty text.
+  // Add and Append return the new value. A key that does not exist counts as 0 or as empty.
   absl::StatusOr<VersionedValue> Add(const std::string& key, int64_t delta, const WriteOptions& options = {});
-  absl::StatusOr<VersionedValue> Append(const std::string& key, const std::string& text,
+  absl::StatusOr<VersionedValue> Append(const std::string& key, const std::string& bytes,
                                         const WriteOptions& options = {});
   absl::StatusOr<Page> List(const ListOptions& options);
   // Executes a transaction. Its conditions and leases are part of `transaction`, not of `options`.

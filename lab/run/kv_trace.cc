@@ -59,8 +59,7 @@ std::set<std::string> KeysOf(const Entry& entry, const KvMachine& machine) {
   if (command.op == Command::Op::kClock || command.op == Command::Op::kRevoke) {
     for (const Change& change : machine.ChangesAt(entry.index)) keys.insert(change.key);
   }
-  if (command.transaction == nullptr) return keys;
-  for (const auto* steps : {&command.transaction->then, &command.transaction->otherwise}) {
+  for (const auto* steps : {&command.transaction.then, &command.transaction.otherwise}) {
     for (const auto& step : *steps) {
       if (step.op != Transaction::Step::Op::kGet) keys.insert(step.key);
     }
@@ -127,6 +126,7 @@ Trace::Fields KvTrace::CallOf(uint64_t op, int attempt, int node, const Operatio
     fields.Set(field::kValue, *operation.value);
     fields.Set(field::kLabel, CommandLabel(CommandOf(operation, "")));
     absl::StrAppend(&text, operation.kind == Operation::Kind::kPut ? "=" : "+=", *operation.value);
+    if (operation.ttl_ms != 0) absl::StrAppend(&text, " for ", operation.ttl_ms, " ms");
     if (operation.lease != 0) {
       fields.Set(field::kLease, operation.lease);
       absl::StrAppend(&text, " with lease ", operation.lease);

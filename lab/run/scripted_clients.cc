@@ -15,11 +15,16 @@ constexpr Duration kRetryAfter = 50ms;
 constexpr Actor kClients = 6000;
 
 std::string EncodedCommand(const Action& action, int client) {
-  std::string command = action.what == Type::kPut      ? PutCommand(action.key, action.value)
-                        : action.what == Type::kAppend ? AppendCommand(action.key, action.value)
-                        : action.what == Type::kAdd    ? EncodeAdd(action.key, action.number)
-                                                       : EncodeDelete(action.key);
-  return action.retries == 0 ? command : WithIdempotencyKey(std::move(command), absl::StrCat("action", client));
+  using enum Command::Op;
+  const Command::Op op = action.what == Type::kPut      ? kPut
+                         : action.what == Type::kAppend ? kAppend
+                         : action.what == Type::kAdd    ? kAdd
+                                                        : kDelete;
+  return EncodeCommand({.op = op,
+                        .key = action.key,
+                        .value = op == kPut || op == kAppend ? action.value : "",
+                        .delta = op == kAdd ? action.number : 0,
+                        .idempotency_key = action.retries == 0 ? "" : absl::StrCat("action", client)});
 }
 
 // Returns OUT_OF_RANGE if the command was an addition that the store could not perform.

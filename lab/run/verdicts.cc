@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "absl/strings/str_cat.h"
+#include "chaos/kv/requests.h"
 #include "chaos/story/service_checks.h"
 #include "chaos/trace/replayed_cluster.h"
 #include "chaos/trace/wording.h"
@@ -40,12 +41,8 @@ std::vector<size_t> RemovalOf(const Experiment& experiment, const TraceEvents& e
 
 void Verdicts::RecordSafetyViolation() {
   if (safety_violation_.violation || !safety_checker_.first_violation()) return;
-  Violation violation = *safety_checker_.first_violation();
   // The checkers do not know the store's commands, but the story names the write.
-  if (const Command command = DecodeCommand(violation.command); command.op == Command::Op::kPut) {
-    violation.key = command.key;
-    violation.actual = command.value;
-  }
+  const Violation violation = WithCommandText(*safety_checker_.first_violation());
   safety_violation_ = {.text = Printable(ToString(violation)),
                        .events = {trace_.AddFinding(kRaftSafety.name, violation)},
                        .violation = violation};

@@ -74,6 +74,8 @@ constexpr Protection kProtections[] = {
     {"evaluate_conditions_on_apply", &Protections::evaluate_conditions_on_apply, kServiceSafety, kClients,
      "check conditions when a write is applied",
      "The condition of a write is checked when the write is applied, not when it arrives."},
+    {"limit_clock_ticks", &Protections::limit_clock_ticks, kServiceSafety, kClients, "small steps of the clock",
+     "Time that passed before a write does not count against the time to live of its key."},
     {"sync_before_send", &Protections::sync_before_send, kProtocolSafety, kDisks, "sync before sending",
      "A node sends a vote or an acknowledgement only after its disk has synced the data."},
     {"sync_failure_is_fatal", &Protections::sync_failure_is_fatal, kProtocolSafety, kDisks,

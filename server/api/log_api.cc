@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "absl/strings/str_cat.h"
 #include "base/json_writer.h"
 #include "base/parse_number.h"
 #include "base/readable.h"
@@ -85,7 +86,7 @@ HttpResponse Describe(const Entries& entries, Index last, const NodeStatus& stat
 
 std::string DescribeCommand(std::string_view data) {
   Command command = DecodeCommand(data);
-  command.value = Shown(command.value);
+  command.value = IsUtf8(command.value) ? Shown(command.value) : absl::StrCat("<", command.value.size(), " bytes>");
   return ToString(command);
 }
 

@@ -291,6 +291,7 @@ ProcessReport NodeReporter::DescribeProcess() {
 
 NodeReport NodeReporter::Report() {
   const NodeStatus status = replica_.node().status();
+  const KvStats store = replica_.store().stats();
   NodeReport report{
       .id = options_.id,
       .version = RAFTLY_VERSION,
@@ -306,7 +307,9 @@ NodeReport NodeReporter::Report() {
       .memory = status.memory,
       .certificates = credentials_.DescribeCertificates(WallClockMs()),
       .faults = api_.faults().Report(),
-      .clients = {.watchers = replica_.watch_hub().watchers(), .leases = replica_.store().stats().leases}};
+      .clients = {.watchers = replica_.watch_hub().watchers(),
+                  .leases = store.leases,
+                  .most_leases_of_one_owner = store.most_leases_of_one_owner}};
   if (struct statvfs disk{}; statvfs(options_.data_dir.c_str(), &disk) == 0) {
     report.disk.free_bytes = disk.f_bavail * disk.f_frsize;
     report.disk.size_bytes = disk.f_blocks * disk.f_frsize;

@@ -101,11 +101,11 @@ absl::Status StoreDeadline(const std::string& value, ClientCommand& command) {
   return absl::OkStatus();
 }
 
-absl::Status StoreTtl(const std::string& value, ClientCommand& command) {
+absl::Status StoreTtl(const std::string& value, std::optional<std::chrono::milliseconds>& ttl) {
   double seconds = 0;
   if (!absl::SimpleAtod(value, &seconds) || !(seconds >= 1 && seconds <= 31'536'000))
     return ExpectedError("1 to 31536000 seconds");
-  command.ttl = std::chrono::milliseconds(std::llround(seconds * 1000));
+  ttl = std::chrono::milliseconds(std::llround(seconds * 1000));
   return absl::OkStatus();
 }
 
@@ -158,7 +158,7 @@ FlagTable::Rows CommandFlags(ClientCommand& c, std::optional<Verb> verb) {
   add("idempotency-key", Storing(StoreText, c.idempotency_key),
       {kPut, kDelete, kAdd, kAppend, kTransaction, kLeaseGrant, kLeaseRevoke});
   add("lease", Storing(StorePositive, c.lease), {kPut});
-  add("ttl", Storing(StoreTtl, c), {kLock});
+  add("ttl", Storing(StoreTtl, c.ttl), {kPut, kAdd, kLock});
   add("wait", Storing(StoreWait, c), {kLock});
   add("close", Storing(StoreBoolean, c.close, boolean), {kLock});
   add("once", Storing(StoreBoolean, c.once, boolean), {kLeaseKeepAlive});
@@ -336,7 +336,7 @@ absl::Status SetOperands(const std::vector<std::string>& operands, ClientCommand
     case Verb::kLock:
       command.key = first;
       command.program.assign(operands.begin() + 1, operands.end());
-      if (command.ttl.count() == 0) command.ttl = kDefaultLockTtl;
+      if (!command.ttl) command.ttl = kDefaultLockTtl;
       // Otherwise NAME/ would look like the lock NAME, but not exclude it.
       if (first.ends_with('/')) return absl::InvalidArgumentError("the lock's name must not end with a slash");
       return first.empty() ? absl::InvalidArgumentError("the lock's name is empty") : absl::OkStatus();
@@ -353,7 +353,7 @@ absl::Status SetOperands(const std::vector<std::string>& operands, ClientCommand
       command.key = first;
       return absl::OkStatus();
     case Verb::kLeaseGrant:
-      return Checked("SECONDS", first, StoreTtl(first, command));
+      return Checked("SECONDS", first, StoreTtl(first, command.ttl));
     case Verb::kLeaseShow:
     case Verb::kLeaseKeepAlive:
     case Verb::kLeaseRevoke:
@@ -465,20 +465,21 @@ variables RAFTLY_CLIENT_ADDR (default localhost:8001), RAFTLY_CLIENT_CA and
 RAFTLY_CLIENT_TOKEN_FILE.
 
 Keys:
-  put KEY VALUE [-if-version N | -if-absent] [-lease ID]
-                          set a key; with -lease, it is deleted when that lease
-                          ends
+  put KEY VALUE [-if-version N | -if-absent] [-ttl SECONDS | -lease ID]
+                          set a key; it is deleted after the time of -ttl, or
+                          when the lease ends
   put KEY -stdin [-allow-empty]
-                          the same, with the value from standard input, which
+                          the same, with any bytes from standard input, which
                           must not be empty without -allow-empty
-  get KEY [-stale] [-raw] print a key's value; with -raw, nothing but the value
+  get KEY [-stale] [-raw] print a key's value; with -raw, exactly its bytes
   delete KEY [-if-version N]
                           delete a key
   delete PREFIX -prefix [-all]
                           delete all keys that begin with PREFIX, in batches; an
                           empty prefix needs -all
-  add KEY [N]             add N (default 1) to a number; takes the conditions of
-                          put
+  add KEY [N] [-ttl SECONDS]
+                          add N (default 1) to a number; takes the conditions of
+                          put; -ttl applies only if the key is new
   append KEY TEXT         append TEXT to a value; takes the conditions of put
   list [PREFIX] [-limit N] [-after KEY] [-values=false] [-all] [-stale]
                           list keys in byte order: N (default 100), or all in

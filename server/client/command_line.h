@@ -73,7 +73,8 @@ struct ClientCommand {
   std::string last_id = {};
 
   std::optional<uint64_t> lease = {};
-  std::chrono::milliseconds ttl{0};       // lifetime of the lease that `lease grant` or `lock` creates
+  // The time to live of the key for put and add, and of the lease for `lease grant` and `lock`.
+  std::optional<std::chrono::milliseconds> ttl = {};
   bool once = false;                      // for `lease keep-alive`: renew the lease once, then exit
   std::vector<std::string> program = {};  // for `lock`: the program to run, and its arguments
   bool close = false;                     // for `lock`: programs that the command leaves behind do not hold the lock

@@ -18,6 +18,7 @@
 #include "base/json.h"
 #include "base/json_writer.h"
 #include "base/terminal.h"
+#include "base/utf8.h"
 #include "raftly/client.h"
 #include "server/client/backup.h"
 #include "server/client/endpoints.h"
@@ -56,8 +57,30 @@ absl::StatusOr<std::string> ReadInput(const std::string& path) {
 
 // Returns a text like {"key":"k","value":"v","version":7}, without "value" if `value` is nullopt.
 std::string JsonLine(const std::string& key, const std::optional<std::string>& value, uint64_t version) {
-  return absl::StrCat(R"({"key":)", JsonString(key), value ? R"(,"value":)" + JsonString(*value) : "", R"(,"version":)",
-                      version, "}");
+  std::string line = R"({"key":)" + JsonString(key);
+  if (value) AppendBytesField(line += ',', "value", *value);
+  return absl::StrCat(line, R"(,"version":)", version, "}");
+}
+
+// Returns a value for a line of text, which never contains binary data.
+std::string Shown(const std::string& value) {
+  return IsUtf8(value) ? value : absl::StrCat("<", value.size(), " bytes of binary data>");
+}
+
+// Keeps the keys and values of other clients from controlling the terminal. The escapes are valid in JSON too.
+std::string WithoutControlCharacters(std::string_view utf8) {
+  std::string text;
+  for (size_t i = 0; i < utf8.size(); ++i) {
+    const auto byte = [&] { return static_cast<uint8_t>(utf8[i]); };
+    const bool is_c1 = byte() == 0xC2 && i + 1 < utf8.size() && static_cast<uint8_t>(utf8[i + 1]) < 0xA0;
+    if (is_c1) ++i;
+    if (is_c1 || (absl::ascii_iscntrl(byte()) && byte() != '\n' && byte() != '\t')) {
+      absl::StrAppend(&text, "\\u", absl::Hex(byte(), absl::kZeroPad4));
+    } else {
+      text += utf8[i];
+    }
+  }
+  return text;
 }
 
 absl::StatusOr<std::string> Fields(const std::string& body) {
@@ -75,7 +98,7 @@ std::string ToText(const client::TransactionResult& result) {
   if (result.value_dropped) out += "\nthe results are no longer stored";
   for (const auto& step : result.results) {
     absl::StrAppend(&out, "\n", step.op, " ", step.key,
-                    step.value          ? " = " + *step.value
+                    step.value          ? " = " + Shown(*step.value)
                     : step.version == 0 ? " not found"
                                         : "");
   }
@@ -89,7 +112,7 @@ std::string JsonLine(const client::Change& change) {
 
 std::string ToText(const client::Change& change) {
   return absl::StrCat(change.version, change.deleted ? " delete " : " put ", change.key,
-                      change.deleted ? "" : " = " + change.value);
+                      change.deleted ? "" : " = " + Shown(change.value));
 }
 
 std::string JsonLine(const std::string& file, const BackupReport& report) {
@@ -177,7 +200,8 @@ class Runner {
   absl::Status Execute(client::Client& client) {
     const client::WriteOptions write{.if_version = command_.if_version,
                                      .idempotency_key = command_.idempotency_key,
-                                     .lease = command_.lease.value_or(0)};
+                                     .lease = command_.lease.value_or(0),
+                                     .ttl = command_.ttl};
     const std::string& key = command_.key;
     switch (command_.verb) {
       case Verb::kPut:
@@ -209,7 +233,7 @@ class Runner {
       case Verb::kLock:
         return Lock(client);
       case Verb::kLeaseGrant:
-        return PrintLease(client.GrantLease(command_.ttl, write));
+        return PrintLease(client.GrantLease(*command_.ttl, {.idempotency_key = write.idempotency_key}));
       case Verb::kLeaseShow:
         return PrintLease(client.GetLease(write.lease));
       case Verb::kLeaseKeepAlive:
@@ -237,7 +261,7 @@ class Runner {
                           absl::StrCat("OK: done at version ", value->version, "; the value is no longer stored"));
     }
     PrintLine(command_.json ? JsonLine(command_.key, value->value, value->version)
-                            : absl::StrCat(command_.key, " = ", value->value));
+                            : absl::StrCat(command_.key, " = ", Shown(value->value)));
     return absl::OkStatus();
   }
 
@@ -330,7 +354,7 @@ class Runner {
       for (const client::KeyValue& found : page->keys) {
         const auto value = command_.values ? std::optional(found.value) : std::nullopt;
         PrintLine(command_.json ? JsonLine(found.key, value, found.version)
-                                : found.key + (command_.values ? " = " + found.value : ""));
+                                : found.key + (command_.values ? " = " + Shown(found.value) : ""));
       }
       if (!page->next) return absl::OkStatus();
       if (!command_.all) {
@@ -442,7 +466,8 @@ class Runner {
     return absl::OkStatus();
   }
 
-  void PrintLine(const std::string& text) {
+  void PrintLine(std::string text) {
+    if (out_is_terminal_) text = WithoutControlCharacters(text);
     std::fwrite(text.data(), 1, text.size(), out_);
     std::fputc('\n', out_);
   }
@@ -479,6 +504,7 @@ class Runner {
   const ClientCommand& command_;
   std::FILE* const out_;
   std::FILE* const err_;
+  const bool out_is_terminal_ = isatty(fileno(out_)) != 0;
   ExitCode code_ = ExitCode::kDone;
   std::string remedy_;  // the command that the server has proposed with its error
 };

@@ -52,7 +52,8 @@ httplib::Request ToHttplib(const Request& request, Clock::time_point end) {
   out.path = request.target;
   for (const auto& [name, value] : request.headers) out.headers.emplace(name, value);
   if (!request.idempotency_key.empty()) out.set_header("Idempotency-Key", request.idempotency_key);
-  if (!request.body.empty()) out.set_header("Content-Type", "application/json");
+  if (!request.body.empty())
+    out.set_header("Content-Type", request.is_json ? "application/json" : "application/octet-stream");
   out.body = request.body;
   // Limit the time for the whole response. httplib's timeouts apply to each read separately, so a response that
   // trickles in could take much longer.

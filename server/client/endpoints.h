@@ -60,7 +60,8 @@ absl::Status CheckSafeForToken(const Endpoint& endpoint, const std::string& over
 struct Request {
   std::string method = "GET";
   std::string target = {};
-  std::string body = {};  // JSON
+  std::string body = {};
+  bool is_json = true;  // false if the body is a bare value
   std::vector<std::pair<std::string, std::string>> headers = {};
   std::string idempotency_key = {};  // value of the Idempotency-Key header; empty to omit the header
   // Set for writes without an idempotency key. Such a request is not retried once a server may have executed it.

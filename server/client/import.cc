@@ -13,21 +13,16 @@ namespace raftly {
 namespace {
 
 // The limits of the HTTP API (docs/api.md).
-constexpr size_t kKeyLimit = 1 << 10, kValueLimit = 1 << 20, kCommandLimit = 2 << 20, kStepLimit = 128;
-
-size_t EncodedBytes(const client::Step& put) {
-  return std::string_view(R"({"op":"put","key":,"value":})").size() + JsonString(put.key).size() +
-         JsonString(put.value).size();
-}
+constexpr size_t kKeyLimit = 1 << 10, kValueLimit = 1 << 20, kStepLimit = 128;
 
 absl::StatusOr<client::Step> ReadImportedKey(std::string_view line) {
   StrictJsonDocument document(line);
   const JsonObject object = document.object();
-  client::Step put{client::Step::Op::kPut, object.Get<std::string>("key"), object.Get<std::string>("value")};
+  client::Step put{client::Step::Op::kPut, object.Get<std::string>("key"), GetBytes(object, "value")};
   object.Find<uint64_t>("version");  // the key gets a new one
   if (put.key.empty() || put.key.size() > kKeyLimit) object.Fail("key", "must have 1 to 1024 bytes");
-  if (put.value.size() > kValueLimit || EncodedBytes(put) > kCommandLimit)
-    object.Fail("value", "is longer than 1 MiB, or than 2 MiB as JSON");
+  if (put.value.size() > kValueLimit)
+    object.Fail(object.Has("value") ? "value" : "value_base64", "is longer than 1 MiB");
   if (absl::Status status = document.Finish(); !status.ok()) return status;
   return put;
 }
@@ -43,8 +38,8 @@ absl::StatusOr<std::vector<client::Transaction>> ReadBatches(const std::string& 
       const std::string why = absl::StrReplaceAll(put.status().message(), {{"(line 1, ", "("}});
       return absl::InvalidArgumentError(absl::StrCat("line ", number, ": ", why, "; nothing was written"));
     }
-    const size_t bytes = EncodedBytes(*put);
-    if (batches.empty() || batches.back().then.size() == kStepLimit || batch_bytes + bytes > kCommandLimit / 2) {
+    const size_t bytes = put->key.size() + put->value.size();
+    if (batches.empty() || batches.back().then.size() == kStepLimit || batch_bytes + bytes > kValueLimit) {
       batches.emplace_back();
       batch_bytes = 0;
     }
@@ -64,7 +59,7 @@ absl::StatusOr<size_t> ImportKeys(client::Client& client, const std::string& lin
   size_t total = 0, written = 0;
   for (const client::Transaction& batch : *batches) total += batch.then.size();
   for (const client::Transaction& batch : *batches) {
-    // The largest values leave no room for the frame of a transaction.
+    // A put sends a large value without escapes.
     const client::Step& first = batch.then.front();
     const absl::Status status =
         batch.then.size() == 1 ? client.Put(first.key, first.value).status() : client.Transact(batch).status();

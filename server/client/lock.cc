@@ -209,11 +209,11 @@ class Keeper {
   void Tell(const Turn& turn) const { std::ignore = write(link_, &turn, sizeof turn); }
 
   // Without a keep-alive, the command gets TERM and KILL when these parts of the time to live are left.
-  bool TimeForTerm() const { return held_->time_left() <= options_.ttl / 4; }
-  bool TimeForKill() const { return held_->time_left() <= options_.ttl / 10; }
+  bool TimeForTerm() const { return held_->time_left() <= *options_.ttl / 4; }
+  bool TimeForKill() const { return held_->time_left() <= *options_.ttl / 10; }
 
   absl::Status Acquire() {
-    const absl::StatusOr<client::Lease> lease = client_.GrantLease(options_.ttl);
+    const absl::StatusOr<client::Lease> lease = client_.GrantLease(*options_.ttl);
     if (!lease.ok()) return lease.status();
     lease_ = lease->id;
     auto held = client_.HoldLease(lease_, [this](const absl::Status& why) { lease_loss_.set_value(why); });
@@ -261,7 +261,7 @@ class Keeper {
     });
     command_.Terminate();
     // A keep-alive that succeeds after all does not save a command that has got TERM.
-    Clock::time_point end = Clock::now() + options_.ttl / 4 - options_.ttl / 10;
+    Clock::time_point end = Clock::now() + *options_.ttl / 4 - *options_.ttl / 10;
     for (; command_.Runs() && !TimeForKill() && Clock::now() < end; Pause()) {
       if (IsReady(key_loss_)) end = std::min(end, Clock::now() + kGraceWithoutKey);
     }
@@ -329,7 +329,7 @@ absl::StatusOr<int> StartKeeper(client::Client& client, const ClientCommand& com
     Detach();
     DiscardInheritedDescriptors();
     // The wait for an exec can delay KILL, so it gets at most half of the time that is then left of the lease.
-    LockedCommand locked(pid, link[0], link[1], std::min(kMaxExecWait, command.ttl / 20));
+    LockedCommand locked(pid, link[0], link[1], std::min(kMaxExecWait, *command.ttl / 20));
     Keeper(client, command, locked, link[1], report).Run();
   }
   close(link[1]);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "base/json.h"
 #include "base/json_writer.h"
 #include "base/net/tls_files.h"
 #include "base/utf8.h"
@@ -41,8 +42,7 @@ Request Write(const char* method, const std::string& key, std::string body, cons
 absl::StatusOr<Response> Perform(Endpoints& endpoints, Request request, const WriteOptions& options,
                                  std::chrono::milliseconds deadline) {
   if (request.target == "/keys/") return absl::InvalidArgumentError("the key is empty");
-  if (!IsUtf8(request.body))
-    return absl::InvalidArgumentError("keys and values are UTF-8 text: encode binary data, for example with Base64");
+  if (request.is_json && !IsUtf8(request.body)) return absl::InvalidArgumentError("keys and JSON must be UTF-8");
   request.idempotency_key = options.idempotency_key.empty() ? NewIdempotencyKey() : options.idempotency_key;
   auto answer = endpoints.SendWrite(request, Clock::now() + deadline);
   if (!answer.ok()) return AttachIdempotencyKey(answer.status(), request.idempotency_key);
@@ -53,8 +53,8 @@ absl::StatusOr<Response> Perform(Endpoints& endpoints, Request request, const Wr
 
 // Rejects the options that only a write to a single key can obey, so that they are not silently dropped.
 absl::Status CheckOnlyIdempotencyKey(const WriteOptions& options) {
-  if (!options.if_version && options.lease == 0) return absl::OkStatus();
-  return absl::InvalidArgumentError("if_version and lease do not apply to transactions and leases");
+  if (!options.if_version && options.lease == 0 && !options.ttl) return absl::OkStatus();
+  return absl::InvalidArgumentError("if_version, lease and ttl do not apply to transactions and leases");
 }
 
 absl::StatusOr<uint64_t> VersionFromResponse(const absl::StatusOr<Response>& answer) {
@@ -73,12 +73,6 @@ absl::StatusOr<Lease> LeaseFromResponse(const absl::StatusOr<Response>& answer) 
   if (!answer.ok()) return answer.status();
   if (answer->status != 200) return Rejected(*answer);
   return ReadLease(answer->body);
-}
-
-// `json` is the encoded value of the field `name`.
-std::string BodyOfWrite(const char* name, const std::string& json, const WriteOptions& options) {
-  return absl::StrCat("{\"", name, "\":", json, options.lease == 0 ? "" : absl::StrCat(R"(,"lease":)", options.lease),
-                      "}");
 }
 
 }  // namespace
@@ -114,32 +108,40 @@ Client::~Client() = default;
 
 absl::StatusOr<VersionedValue> Client::Get(const std::string& key, const ReadOptions& options) {
   if (key.empty()) return absl::InvalidArgumentError("the key is empty");
-  const auto answer =
-      endpoints_->Send({.method = "GET", .target = KeyTarget(key) + (options.stale ? "?consistency=stale" : "")},
-                       Clock::now() + deadline_);
+  auto answer = endpoints_->Send(
+      {.method = "GET", .target = KeyTarget(key) + (options.stale ? "?raw&consistency=stale" : "?raw")},
+      Clock::now() + deadline_);
   if (!answer.ok()) return answer.status();
   if (answer->status != 200) return Rejected(*answer);
-  return ReadValue(*answer);
+  return VersionedValue{std::move(answer->body), ParseETag(answer->etag)};
 }
 
 absl::StatusOr<uint64_t> Client::Put(const std::string& key, const std::string& value, const WriteOptions& options) {
-  std::string body = BodyOfWrite("value", JsonString(value), options);
-  return VersionFromResponse(Perform(*endpoints_, Write("PUT", key, std::move(body), options), options, deadline_));
+  if (key.empty()) return absl::InvalidArgumentError("the key is empty");
+  Request request = Write("PUT", key, value, options);
+  request.is_json = false;
+  request.target += "?raw";
+  if (options.lease != 0) absl::StrAppend(&request.target, "&lease=", options.lease);
+  if (options.ttl) absl::StrAppend(&request.target, "&ttl_ms=", options.ttl->count());
+  return VersionFromResponse(Perform(*endpoints_, std::move(request), options, deadline_));
 }
 
 absl::StatusOr<uint64_t> Client::Delete(const std::string& key, const WriteOptions& options) {
   if (options.lease != 0) return absl::InvalidArgumentError("lease applies only to Put");
+  if (options.ttl) return absl::InvalidArgumentError("ttl applies only to Put and Add");
   return VersionFromResponse(Perform(*endpoints_, Write("DELETE", key, "", options), options, deadline_));
 }
 
 absl::StatusOr<VersionedValue> Client::Add(const std::string& key, int64_t delta, const WriteOptions& options) {
-  const std::string body = BodyOfWrite("add", absl::StrCat(delta), options);
+  const std::string body = absl::StrCat(R"({"add":)", delta, LifetimeFields(options.lease, options.ttl), "}");
   return ValueFromResponse(Perform(*endpoints_, Write("POST", key, body, options), options, deadline_));
 }
 
-absl::StatusOr<VersionedValue> Client::Append(const std::string& key, const std::string& text,
+absl::StatusOr<VersionedValue> Client::Append(const std::string& key, const std::string& bytes,
                                               const WriteOptions& options) {
-  const std::string body = BodyOfWrite("append", JsonString(text), options);
+  std::string body = "{";
+  AppendBytesField(body, "append", bytes);
+  absl::StrAppend(&body, LifetimeFields(options.lease, options.ttl), "}");
   return ValueFromResponse(Perform(*endpoints_, Write("POST", key, body, options), options, deadline_));
 }
 

@@ -57,10 +57,9 @@ void AppendStep(std::string* out, const Step& step) {
   absl::StrAppend(out, R"({"op":)", JsonString(kOps[static_cast<size_t>(step.op)]), R"(,"key":)", JsonString(step.key));
   // Fields that are set but do not belong to the operation are sent too, so that the server rejects the step.
   if (step.op == Step::Op::kPut || step.op == Step::Op::kAppend || !step.value.empty())
-    absl::StrAppend(out, R"(,"value":)", JsonString(step.value));
+    AppendBytesField(*out += ',', "value", step.value);
   if (step.op == Step::Op::kAdd || step.delta != 0) absl::StrAppend(out, R"(,"by":)", step.delta);
-  if (step.lease != 0) absl::StrAppend(out, R"(,"lease":)", step.lease);
-  out->push_back('}');
+  absl::StrAppend(out, LifetimeFields(step.lease, step.ttl), "}");
 }
 
 }  // namespace
@@ -111,7 +110,7 @@ absl::StatusOr<VersionedValue> ReadValue(const Response& answer) {
   if (document.object().Get<bool>("value_dropped", false)) {
     return VersionedValue{.version = ParseETag(answer.etag), .value_dropped = true};
   }
-  return Checked(document, VersionedValue{document.object().Get<std::string>("value"), ParseETag(answer.etag)});
+  return Checked(document, VersionedValue{GetBytes(document.object(), "value"), ParseETag(answer.etag)});
 }
 
 bool IsUnknownPath(const Response& answer) {
@@ -126,7 +125,7 @@ absl::StatusOr<Page> ReadPage(const std::string& body) {
   Page page{.next = object.Find<std::string>("next"), .index = Version(object, "index")};
   for (const JsonObject& key : object.Get<std::vector<JsonObject>>("keys")) {
     page.keys.push_back({.key = key.Get<std::string>("key"),
-                         .value = key.Get<std::string>("value", ""),
+                         .value = FindBytes(key, "value").value_or(""),
                          .version = Version(key, "version")});
   }
   return Checked(document, std::move(page));
@@ -140,7 +139,7 @@ absl::StatusOr<TransactionResult> ReadTransactionResult(const std::string& body)
   for (const JsonObject& result : object.Get<std::vector<JsonObject>>("results")) {
     out.results.push_back({.op = result.Get<std::string>("op"),
                            .key = result.Get<std::string>("key"),
-                           .value = result.Find<std::string>("value"),
+                           .value = FindBytes(result, "value"),
                            .version = Version(result, "version")});
   }
   return Checked(document, std::move(out));
@@ -162,8 +161,13 @@ absl::StatusOr<Change> ReadChange(const std::string& id, const std::string& data
   return Checked(document, Change{.id = id,
                                   .deleted = object.Get<std::string>("op") == "delete",
                                   .key = object.Get<std::string>("key"),
-                                  .value = object.Get<std::string>("value", ""),
+                                  .value = FindBytes(object, "value").value_or(""),
                                   .version = Version(object, "version")});
+}
+
+std::string LifetimeFields(uint64_t lease, std::optional<std::chrono::milliseconds> ttl) {
+  return absl::StrCat(lease == 0 ? "" : absl::StrCat(R"(,"lease":)", lease),
+                      ttl ? absl::StrCat(R"(,"ttl_ms":)", ttl->count()) : "");
 }
 
 std::string ToJson(const Transaction& transaction) {

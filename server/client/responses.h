@@ -31,6 +31,8 @@ absl::StatusOr<Change> ReadChange(const std::string& id, const std::string& data
 // Whether the server does not know the path of the request.
 bool IsUnknownPath(const Response& answer);
 
+// Returns those of the JSON fields "lease" and "ttl_ms" that are set, each after a comma.
+std::string LifetimeFields(uint64_t lease, std::optional<std::chrono::milliseconds> ttl);
 std::string ToJson(const Transaction& transaction);
 
 }  // namespace raftly::client

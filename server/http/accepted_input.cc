@@ -36,11 +36,15 @@ absl::Status CheckHeader(const std::string& name, const std::string& value, cons
   return value.empty() ? absl::InvalidArgumentError(absl::StrCat("header \"", name, "\" is empty")) : absl::OkStatus();
 }
 
-absl::Status UnexpectedParameter(std::string_view query, const AcceptedInput& accepted) {
-  const std::string_view name = query.substr(0, query.find_first_of("=&"));
+absl::Status UnexpectedParameter(const std::string& name, const AcceptedInput& accepted) {
   // The name is encoded again, because an error must be valid UTF-8.
-  std::string error = absl::StrCat("query parameter \"", PercentEncode(PercentDecode(name).value_or(std::string(name))),
-                                   "\" is not expected here; this request takes no parameters");
+  std::string error = absl::StrCat("query parameter \"", PercentEncode(name), "\" is not expected here; ");
+  if (!accepted.parameters.empty()) {
+    return absl::InvalidArgumentError(
+        absl::StrCat(error, "the nearest valid parameter is \"", Nearest(name, accepted.parameters),
+                     "\", and conditions are headers: ", absl::StrJoin(accepted.headers, ", ")));
+  }
+  error += "this request takes no parameters";
   if (accepted.body) error += ", but fields in its body";
   if (!accepted.headers.empty()) {
     absl::StrAppend(&error, accepted.body ? " and" : ", but", " the headers ", absl::StrJoin(accepted.headers, ", "));
@@ -55,7 +59,11 @@ bool ChangesSomething(const HttpRequest& request) {
 }
 
 absl::Status CheckInput(const HttpRequest& request, const AcceptedInput& accepted) {
-  if (!request.query().empty()) return UnexpectedParameter(request.query(), accepted);
+  const auto parameters = ParseQuery(request.query());
+  if (!parameters.ok() || !ChangesSomething(request)) return parameters.status();
+  for (const auto& [name, value] : *parameters) {
+    if (std::ranges::count(accepted.parameters, name) == 0) return UnexpectedParameter(name, accepted);
+  }
   for (const auto& [name, value] : request.headers) {
     if (absl::Status status = CheckHeader(name, value, accepted); !status.ok()) return status;
   }

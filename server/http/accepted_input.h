@@ -16,13 +16,14 @@ struct AcceptedInput {
   bool body = false;
   // The headers that restrict an action and that the handler obeys: Idempotency-Key, and those that begin with "If-".
   std::vector<std::string> headers = {};
+  std::vector<std::string> parameters = {};  // the names of the query parameters that the handler reads
 };
 
 // Whether the request's method is one that may change something (RFC 9110, section 9.2.1).
 bool ChangesSomething(const HttpRequest& request);
 
-// Returns InvalidArgument if the request has a query parameter, a field in a body that is not accepted, or a
-// restricting header that is empty or not accepted.
+// Returns InvalidArgument if any request has a malformed or repeated query parameter. A request that changes something
+// must also have no parameter or body that is not accepted, and no restricting header that is empty or not accepted.
 absl::Status CheckInput(const HttpRequest& request, const AcceptedInput& accepted);
 
 }  // namespace raftly

@@ -85,7 +85,7 @@ void Router::Dispatch(const HttpRequest& request, HttpResponder reply) const {
     return reply({.status = 404, .body = Dump({{"error", "no such path"}, {"unknown_path", true}})});
   }
   if (const Method* method = Find(*route, request.method)) {
-    const absl::Status input = ChangesSomething(request) ? CheckInput(request, method->accepted) : absl::OkStatus();
+    const absl::Status input = CheckInput(request, method->accepted);
     return input.ok() ? method->handler(request, std::move(reply)) : reply(BadRequest(input));
   }
   std::string allowed;

@@ -49,21 +49,31 @@ std::string PercentEncode(std::string_view text) {
   return out;
 }
 
-absl::StatusOr<std::optional<std::string>> QueryParameter(std::string_view query, std::string_view name) {
+absl::StatusOr<std::map<std::string, std::string, std::less<>>> ParseQuery(std::string_view query) {
+  std::map<std::string, std::string, std::less<>> parameters;
   while (!query.empty()) {
     const size_t end = std::min(query.find('&'), query.size());
     std::string item(query.substr(0, end));
     query.remove_prefix(std::min(end + 1, query.size()));
+    if (item.empty()) continue;
     std::replace(item.begin(), item.end(), '+', ' ');
     const size_t equals = std::min(item.find('='), item.size());
-    const auto key = PercentDecode(std::string_view(item).substr(0, equals));
-    if (!key.ok()) return key.status();
-    if (*key != name) continue;
+    const auto name = PercentDecode(std::string_view(item).substr(0, equals));
+    if (!name.ok()) return name.status();
     auto value = PercentDecode(std::string_view(item).substr(std::min(equals + 1, item.size())));
     if (!value.ok()) return value.status();
-    return std::optional<std::string>(*std::move(value));
+    // The name is encoded again, because an error must be valid UTF-8.
+    if (!parameters.emplace(*name, *std::move(value)).second)
+      return absl::InvalidArgumentError("query parameter \"" + PercentEncode(*name) + "\" is repeated");
   }
-  return std::optional<std::string>();
+  return parameters;
+}
+
+absl::StatusOr<std::optional<std::string>> QueryParameter(std::string_view query, std::string_view name) {
+  const auto parameters = ParseQuery(query);
+  if (!parameters.ok()) return parameters.status();
+  const auto found = parameters->find(name);
+  return found == parameters->end() ? std::nullopt : std::optional(found->second);
 }
 
 }  // namespace raftly

@@ -1,6 +1,8 @@
 // Percent-encoding (RFC 3986, section 2.1).
 #pragma once
 
+#include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -16,7 +18,10 @@ absl::StatusOr<std::string> PercentDecode(std::string_view text);
 // Percent-encodes everything except letters, digits and "-._~", even slashes.
 std::string PercentEncode(std::string_view text);
 
-// Returns the decoded value of the first parameter `name` in a query, or nullopt if it is absent. '+' means a space.
+// Returns the decoded names and values of a query's parameters, where '+' means a space. Returns InvalidArgument if the
+// query is malformed or repeats a name.
+absl::StatusOr<std::map<std::string, std::string, std::less<>>> ParseQuery(std::string_view query);
+// Returns the value of one of these parameters, or nullopt if it is absent.
 absl::StatusOr<std::optional<std::string>> QueryParameter(std::string_view query, std::string_view name);
 
 }  // namespace raftly

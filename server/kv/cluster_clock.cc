@@ -39,11 +39,12 @@ class ClusterClock::Timer : public std::enable_shared_from_this<Timer> {
     if (stopped_) return;
     const KvStats stats = store_.stats();
     const Duration elapsed = Measure(stats.clock_ms);
-    const bool busy = stats.leases > 0 || stats.idempotency_records > limits_.keys;
-    const bool due = busy ? elapsed >= intervals_.busy : stats.idempotency_records > 0 && elapsed >= intervals_.idle;
+    const bool busy = stats.leases > 0 || stats.expiring_keys > 0 || stats.idempotency_records > limits_.keys;
+    const Duration interval = stats.has_overdue_keys ? intervals_.overdue : intervals_.busy;
+    const bool due = busy ? elapsed >= interval : stats.idempotency_records > 0 && elapsed >= intervals_.idle;
     if (!due) {
       if (measurement_ && !busy && stats.idempotency_records == 0) measurement_->elapsed = {};
-      return PollAfter(intervals_.busy);
+      return PollAfter(interval);
     }
     // Pause the time measurement until the clock update below is applied or fails, so that no lease expires early.
     // Example: the update takes 2 s to enter the log, and a lease renewal enters just before it. Without the pause, the
@@ -51,8 +52,9 @@ class ClusterClock::Timer : public std::enable_shared_from_this<Timer> {
     measurement_.reset();
     const auto by_ms = static_cast<uint64_t>(elapsed / std::chrono::milliseconds(1));
     consensus_.Propose(
-        EncodeClock({stats.clock_ms, by_ms, limits_}), loop_.Now() + kProposalTimeout,
-        [self = shared_from_this()](const auto&) { self->PollAfter({}); }, Batching::kImmediate, Effect::kShrinksState,
+        EncodeCommand({.op = Command::Op::kClock, .tick = {stats.clock_ms, by_ms, limits_}}),
+        loop_.Now() + kProposalTimeout, [self = shared_from_this()](const auto&) { self->PollAfter({}); },
+        Batching::kImmediate, Effect::kShrinksState,
         /*features=*/0);
   }
 

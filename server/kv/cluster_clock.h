@@ -1,5 +1,5 @@
-// Advances a clock that is part of the replicated state. Leases and idempotency records use this clock, so they expire
-// at the same log index on every node.
+// Advances a clock that is part of the replicated state. Keys with a time to live, leases and idempotency records use
+// this clock, so they expire at the same log index on every node.
 //
 // The leader measures elapsed time with its monotonic clock, and proposes log entries (ticks) that add this time to the
 // replicated clock. Periods in which the cluster has no leader, cannot commit or has full disks are left out, because
@@ -15,12 +15,15 @@
 
 namespace raftly {
 
-// How often the leader proposes a tick: a log entry that advances the cluster's clock. It proposes none while there are
-// no leases or idempotency records that could expire.
+// How often the leader proposes a tick: a log entry that advances the cluster's clock. It proposes none while nothing
+// could expire.
 struct TickIntervals {
-  // How often the leader advances the replicated clock while leases exist or there are too many idempotency records.
+  // The interval while leases or keys with a time to live exist, or there are too many idempotency records.
   Duration busy = std::chrono::seconds(1);
   Duration idle = std::chrono::seconds(30);
+  // The interval while more keys have expired than one tick deletes. The clock stands still while a tick is being
+  // committed, so a shorter one would delay the leases.
+  Duration overdue = std::chrono::milliseconds(100);
 };
 
 class ClusterClock {

@@ -100,8 +100,10 @@ KvResult ResultOf(WriteOutcome outcome) {
       return Failure(KvResult::Code::kConflict,
                      absl::StrCat("a lease can have at most ", kMaxKeysPerLease, " keys; use another lease"));
     case Kind::kTooManyLeases:
-      return Failure(KvResult::Code::kConflict, absl::StrCat("there are already ", kMaxLeasesPerOwner,
-                                                             " leases; revoke some, or let them expire"));
+      return Failure(KvResult::Code::kConflict,
+                     absl::StrCat("there are already ", kMaxLeasesPerOwner,
+                                  " leases, so none can be granted until one ends; to let a key expire, write it with "
+                                  "ttl_ms instead of a lease of its own"));
     case Kind::kTooLong:
       result.code = KvResult::Code::kTooLong;
       result.message = "the new value or the response would be too long";
@@ -109,47 +111,26 @@ KvResult ResultOf(WriteOutcome outcome) {
   return result;
 }
 
+// Whether the command needs no memory. A full disk accepts only those of them that free space (KvStore::FreesSpace).
+bool ShrinksState(const Command& command) {
+  using enum Command::Op;
+  if (command.op != kTransaction) return command.op == kDelete || command.op == kKeepAlive || command.op == kRevoke;
+  const auto deletes = [](const Transaction::Step& step) { return step.op == Transaction::Step::Op::kDelete; };
+  const Transaction& transaction = command.transaction;
+  return !transaction.then.empty() && std::ranges::all_of(transaction.then, deletes) &&
+         std::ranges::all_of(transaction.otherwise, deletes);
+}
+
 }  // namespace
 
-absl::StatusOr<KvWrite> MakePut(std::string_view key, std::string_view value, const Condition& condition) {
-  if (auto bad = CheckKey(key); !bad.ok()) return bad;
-  if (auto bad = CheckValue(value); !bad.ok()) return bad;
-  auto command = EncodePut(key, value, condition);
-  if (!command.ok()) return command.status();
-  return KvWrite{*std::move(command), Effect::kGrowsState};
-}
-
-absl::StatusOr<KvWrite> MakeAppend(std::string_view key, std::string_view value, const Condition& condition) {
-  if (auto bad = CheckKey(key); !bad.ok()) return bad;
-  if (auto bad = CheckValue(value); !bad.ok()) return bad;
-  auto command = EncodeAppend(key, value, condition);
-  if (!command.ok()) return command.status();
-  return KvWrite{*std::move(command), Effect::kGrowsState};
-}
-
-absl::StatusOr<KvWrite> MakeAdd(std::string_view key, int64_t by, const Condition& condition) {
-  if (auto bad = CheckKey(key); !bad.ok()) return bad;
-  return KvWrite{EncodeAdd(key, by, condition), Effect::kGrowsState};
-}
-
-KvWrite WithIdempotencyKey(KvWrite write, std::string_view key, std::optional<Index> index) {
-  write.command = WithIdempotencyKey(std::move(write.command), key, index);
-  return write;
-}
-
-absl::StatusOr<KvWrite> MakeTransaction(const Transaction& transaction) {
-  auto command = EncodeTransaction(transaction);
-  if (!command.ok()) return command.status();
-  const auto deletes = [](const Transaction::Step& step) { return step.op == Transaction::Step::Op::kDelete; };
-  const bool shrinks = !transaction.then.empty() &&
-                       std::all_of(transaction.then.begin(), transaction.then.end(), deletes) &&
-                       std::all_of(transaction.otherwise.begin(), transaction.otherwise.end(), deletes);
-  return KvWrite{*std::move(command), shrinks ? Effect::kShrinksState : Effect::kGrowsState};
-}
-
-absl::StatusOr<KvWrite> MakeDelete(std::string_view key, const Condition& condition) {
-  if (auto bad = CheckKey(key); !bad.ok()) return bad;
-  return KvWrite{EncodeDelete(key, condition), Effect::kShrinksState};
+absl::StatusOr<KvWrite> MakeWrite(const Command& command) {
+  if (absl::Status status = CheckCommand(command); !status.ok()) return status;
+  std::string encoded = EncodeCommand(command);
+  if (encoded.size() > kMaxCommandBytes) {
+    return absl::OutOfRangeError(absl::StrCat("the transaction is too large: ", encoded.size(), " bytes, the limit is ",
+                                              kMaxCommandBytes, " bytes"));
+  }
+  return KvWrite{std::move(encoded), ShrinksState(command) ? Effect::kShrinksState : Effect::kGrowsState};
 }
 
 KvResult ExecuteReadOnly(const Transaction& transaction, const KvStore::Page& keys) {
@@ -212,8 +193,11 @@ std::optional<KvResult> KvService::CheckStaleRead() const {
 KvResult KvService::Lookup(std::string_view key) const {
   auto found = store_.Find(key);
   if (!found) return Failure(KvResult::Code::kNotFound, "no such key");
-  return {
-      .code = KvResult::Code::kOk, .value = std::move(found->value), .version = found->version, .lease = found->lease};
+  return {.code = KvResult::Code::kOk,
+          .value = found->value,
+          .version = found->version,
+          .lease = found->lease,
+          .remaining_ms = store_.RemainingMs(*found)};
 }
 
 KvResult KvService::Write(const KvWrite& write, Time deadline) {

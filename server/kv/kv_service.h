@@ -1,6 +1,6 @@
 // Reads and writes keys on one node. If another node is the leader, requests are forwarded to it (NodeConfig::forward).
 //
-//   KvResult result = service.Write(*MakePut("greeting", "hello"), service.Now() + 5s);
+//   KvResult result = service.Write(*MakeWrite(command), service.Now() + 5s);
 //
 // Write(), Get() and ReadBarrier() block. They retry until the deadline if a request was certainly not applied.
 // TryWrite(), TryGet() and TryReadBarrier() neither block nor retry. By default they only queue a request: call
@@ -52,6 +52,7 @@ struct KvResult {
   std::string message = {};  // error message; empty if the result is kOk
   Index version = {};        // the key's version; 0 if it is unknown or the key does not exist
   LeaseId lease = {};        // the lease of the key that was read; 0: none
+  std::optional<uint64_t> remaining_ms = {};  // for a key with a time to live that was read: the time that it has left
   // True if `value` is missing because the request is a retry, and the server no longer stores the value that the
   // original write returned. `version` is still that of the original write.
   bool value_dropped = false;
@@ -67,14 +68,8 @@ struct KvWrite {
   uint32_t features = 0;  // the bits of CoreConfig::features that every member needs for this command
 };
 
-// The following functions create writes. They return InvalidArgument if an argument is invalid, and OutOfRange if it is
-// too long.
-absl::StatusOr<KvWrite> MakePut(std::string_view key, std::string_view value, const Condition& condition = {});
-absl::StatusOr<KvWrite> MakeDelete(std::string_view key, const Condition& condition = {});
-absl::StatusOr<KvWrite> MakeAdd(std::string_view key, int64_t by, const Condition& condition = {});
-KvWrite WithIdempotencyKey(KvWrite write, std::string_view key, std::optional<Index> index = {});
-absl::StatusOr<KvWrite> MakeTransaction(const Transaction& transaction);
-absl::StatusOr<KvWrite> MakeAppend(std::string_view key, std::string_view value, const Condition& condition = {});
+// Returns InvalidArgument if the command is invalid, and OutOfRange if it is too long.
+absl::StatusOr<KvWrite> MakeWrite(const Command& command);
 
 // Executes a transaction that only reads. `keys` is the result of KvService::FindKeysOf for that transaction.
 KvResult ExecuteReadOnly(const Transaction& transaction, const KvStore::Page& keys);

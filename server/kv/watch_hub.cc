@@ -28,10 +28,7 @@ std::string EncodeEvent(const Change& change) {
   std::string text = absl::StrCat("id: ", ToEventId(PositionAfter(change)), "\ndata: {\"op\":\"",
                                   change.value ? "put" : "delete", "\",\"key\":");
   AppendJsonString(text, change.key);
-  if (change.value) {
-    text += ",\"value\":";
-    AppendJsonString(text, change.value->view());
-  }
+  if (change.value) AppendBytesField(text += ',', "value", change.value->view());
   absl::StrAppend(&text, ",\"version\":", change.index.value, "}\n\n");
   return text;
 }

@@ -13,6 +13,7 @@
 #include "raft/storage/wal/segments.h"
 #include "raft/storage/wal/wal_record.h"
 #include "server/kv/store/command.h"
+#include "tests/support/commands.h"
 #include "tests/support/mutation.h"
 
 namespace raftly {

@@ -1,5 +1,6 @@
 // Tests that ExactlyOnceChecker reports retried writes that are applied twice, and accepts correct clusters.
 #include "chaos/kv/exactly_once_checker.h"
+#include "tests/support/commands.h"
 
 #include <gmock/gmock.h>
 
@@ -54,7 +55,7 @@ TEST_F(Writes, ThatAreRetriedButAppliedOnceAreAccepted) {
 
 TEST_F(Writes, ThatAreRefusedAsTooLateAreNotCounted) {
   Apply(kAdd);
-  for (uint64_t now_ms = 0; now_ms < 2; ++now_ms) Apply(EncodeClock({now_ms, 1, {.ttl_ms = 1}}));
+  for (uint64_t now_ms = 0; now_ms < 2; ++now_ms) Apply(EncodeClock(now_ms, 1, {.ttl_ms = 1}));
   Apply(WithIdempotencyKey(EncodeAdd("n", 2), "c2.1", Index{0}));
   Apply(EncodeAdd("n", 1));
   EXPECT_EQ(machine_.Get("n"), "6");

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "chaos/kv/kv_simulation.h"
+#include "tests/support/commands.h"
 #include "tests/support/mutation.h"
 
 namespace raftly {
@@ -224,7 +225,7 @@ TEST_F(Integrity, TheLeaderReportsAPeerWhoseStateDiffersUntilThatPeerFindsItsOwn
   expected_violation_ = "equal states.*";
   Start();
   ASSERT_TRUE(cluster_->FlipMemoryBit(follower_, "k3"));
-  Propose(AppendCommand("k3", "more"));
+  Propose(EncodeAppend("k3", "more"));
   RunFor(1s);
   EXPECT_THAT(cluster_->status(leader_).state_differs_from, ::testing::ElementsAre(cluster_->id(follower_)));
   EXPECT_EQ(Traced("installs the snapshot"), 0);

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "server/kv/store/kv_state.h"
+#include "tests/support/commands.h"
 #include "tests/support/mutation.h"
 
 namespace raftly {
@@ -32,6 +33,12 @@ class Machine : public ::testing::Test {
   KvMachine machine_{ProtectionsUnderTest()};
 };
 
+TEST_F(Machine, CountsNoTimeBeforeAWriteAgainstItsKey) {
+  Apply(WithTtl(PutCommand("k", "v"), 1000));
+  Apply(EncodeClock(0, 30'000));
+  EXPECT_TRUE(machine_.Get("k"));
+}
+
 TEST_F(Machine, AppliesOneCommandPerIdempotencyKey) {
   const std::string add = WithIdempotencyKey(EncodeAdd("n", 3), "c1.1");
   const std::string first = Apply(add);
@@ -44,7 +51,7 @@ TEST_F(Machine, AppliesOneCommandPerIdempotencyKey) {
 TEST_F(Machine, RefusesARetryAfterItsRecordHasExpired) {
   const std::string add = WithIdempotencyKey(EncodeAdd("n", 3), "c1.1", Index{0});
   Apply(add);
-  for (uint64_t now_ms = 0; now_ms < 2; ++now_ms) Apply(EncodeClock({now_ms, 1, {.ttl_ms = 1}}));
+  for (uint64_t now_ms = 0; now_ms < 2; ++now_ms) Apply(EncodeClock(now_ms, 1, {.ttl_ms = 1}));
   Apply(add);
   EXPECT_EQ(machine_.Get("n"), "3");
 }
@@ -80,7 +87,7 @@ TEST_F(Machine, HashIncludesVersionsIdempotencyTableAndClock) {
   std::set<uint64_t> hashes = {machine_.hash()};
   for (const std::string& command :
        {PutCommand("k", "v"), PutCommand("k", "v"), WithIdempotencyKey(EncodeDelete("none"), "c1.1"),
-        WithIdempotencyKey(EncodeDelete("none"), "c1.2"), EncodeClock({0, 7}), EncodeClock({7, 1})}) {
+        WithIdempotencyKey(EncodeDelete("none"), "c1.2"), EncodeClock(0, 7), EncodeClock(7, 1)}) {
     Apply(command);
     EXPECT_TRUE(hashes.insert(machine_.hash()).second) << command;
   }

@@ -8,6 +8,7 @@
 
 #include "chaos/kv/kv_simulation.h"
 #include "tests/chaos/histories.h"
+#include "tests/support/commands.h"
 
 namespace raftly {
 namespace {
@@ -39,12 +40,12 @@ class RewritingApplication : public KvApplication {
   const Rewrite rewrite_;
 };
 
-// Returns the first violation in the first few random seeds whose clients use leases.
-std::string FirstViolationWith(const Rewrite& bug) {
+// Returns the first violation in the first few random seeds whose workload matches `pattern`.
+std::string FirstViolationWith(const Rewrite& bug, const char* pattern = "leases in [1-9]") {
   int seeds_left = 5;
   for (uint64_t seed = 1; seeds_left > 0; ++seed) {
     const std::string workload = KvApplication(ProfileOf(SettingsOf(seed)), {}).DescribeWorkload();
-    if (!::testing::Value(workload, ::testing::ContainsRegex("leases in [1-9]"))) continue;
+    if (!::testing::Value(workload, ::testing::ContainsRegex(pattern))) continue;
     --seeds_left;
     const SimulationResult result =
         RunSimulation(sim::FactoryOf<RewritingApplication>(bug), {.seed = seed, .protections = {}});
@@ -59,8 +60,7 @@ std::optional<std::string> RewriteIf(bool condition, std::string data) {
 
 TEST(LeaseChecker, FindsAClockThatCountsTimeTwice) {
   const std::string violation = FirstViolationWith([](const Command& command) {
-    return RewriteIf(command.op == Command::Op::kClock,
-                     EncodeClock({command.tick.from_ms, 2 * command.tick.by_ms, {}}));
+    return RewriteIf(command.op == Command::Op::kClock, EncodeClock(command.tick.from_ms, 2 * command.tick.by_ms, {}));
   });
   EXPECT_THAT(violation, ::testing::HasSubstr("but its time to live is"));
 }
@@ -91,6 +91,26 @@ TEST(LeaseChecker, FindsAKeyThatOutlivesItsLease) {
         WithIdempotencyKey(PutCommand(command.key, command.value, command.if_version), command.idempotency_key));
   });
   EXPECT_THAT(violation, ::testing::HasSubstr("still exists"));
+}
+
+TEST(LeaseChecker, FindsAKeyThatExpiresEarly) {
+  const auto shorten = [](Command command) {
+    const bool expires = command.op == Command::Op::kPut && command.ttl_ms != 0;
+    command.ttl_ms = kMinTtlMs;
+    return RewriteIf(expires, EncodeCommand(command));
+  };
+  EXPECT_THAT(FirstViolationWith(shorten, "expiring keys in [0-9][0-9]"),
+              ::testing::HasSubstr("ms after it was written"));
+}
+
+TEST(LeaseChecker, FindsAKeyThatNeverExpires) {
+  const auto lengthen = [](Command command) {
+    const bool expires = command.op == Command::Op::kPut && command.ttl_ms != 0;
+    command.ttl_ms = kMaxTtlMs;
+    return RewriteIf(expires, EncodeCommand(command));
+  };
+  EXPECT_THAT(FirstViolationWith(lengthen, "expiring keys in [0-9][0-9]"),
+              ::testing::HasSubstr("keys have not expired"));
 }
 
 TEST(LeaseChecker, FindsADeletionThatWatchersMiss) {

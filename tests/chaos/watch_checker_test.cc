@@ -4,6 +4,7 @@
 #include <gmock/gmock.h>
 
 #include "server/kv/store/kv_state.h"
+#include "tests/support/commands.h"
 
 namespace raftly {
 namespace {

@@ -160,9 +160,8 @@ TEST_F(Api, ValuesOverOneMebibyteAre413) {
   EXPECT_EQ(cluster().Put(1, "large", std::string(size_t{8} << 20, 'v')).status, 413);
 }
 
-TEST_F(Api, EscapedValueOverTwoMebibytesIs413) {
-  // JSON escaping turns this 512 KiB value into 3 MiB, which exceeds the server's size limit.
-  EXPECT_EQ(cluster().Put(1, "escaped", std::string(size_t{1} << 19, '\x01')).status, 413);
+TEST_F(Api, EscapesDoNotCountTowardsTheLimit) {
+  EXPECT_EQ(cluster().Put(1, "escaped", std::string(size_t{1} << 20, '\x01')).status, 200);
 }
 
 TEST_F(Api, KeysMustHaveOneTo1024Bytes) {

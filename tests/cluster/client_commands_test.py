@@ -393,7 +393,7 @@ class ImportTest(CommandTest):
         return "".join(json.dumps({"key": f"{self.name}/{i}", "value": value}) + "\n" for i, value in enumerate(values))
 
     def test_listed_keys_come_back_even_if_they_exceed_one_transaction(self):
-        values = ["", "a\n\t\0é"] * 150 + ["x" * (1 << 20)] * 2 + ["\1" * 150_000] * 3
+        values = ["", "a\n\t\0é"] * 150 + ["x" * (1 << 20)] * 2 + ["\1" * 150_000] * 2 + ["\1" * (1 << 20)]
         self.assertEqual(self.finish(self.start("import"), self.lines(values)), (0, "OK: imported 305 keys\n"))
         (self.folder / "keys").write_text(self.finish(self.start("list", self.name, "-all", "-json"))[1])
         self.client.put(f"{self.name}/0", "changed")
@@ -403,7 +403,7 @@ class ImportTest(CommandTest):
 
     def test_invalid_last_line_prevents_every_write(self):
         for line in ('{"key":"k","val', '{"key":"k","version":3}', '{"key":"","value":""}',
-                     self.lines(["x" * ((1 << 20) + 1)]), self.lines(["\1" * 400_000])):
+                     self.lines(["x" * ((1 << 20) + 1)]), '{"key":"k","value_base64":"!"}'):
             status, output = self.finish(self.start("import"), self.lines(["v"] * 200) + line)
             self.assertEqual((status, self.stored()), (1, {}))
             self.assertIn("line 201: ", output)
@@ -424,8 +424,29 @@ class ImportTest(CommandTest):
         self.assertEqual(status, 1)
         self.assertIn("the first 128 of 300 keys were written", output)
 
-    def test_binary_value_is_refused_with_advice(self):
-        self.assertRegex(self.finish(self.start("put", "k", "-stdin"), "\udcff")[1], "UTF-8 text.*Base64")
+    def test_binary_value_survives_an_export_and_is_printed_only_on_request(self):
+        key, value = self.name + "/binary", "\0\x1b[2J\udcff"
+        self.assertEqual(self.finish(self.start("put", key, "-stdin", "-ttl", "3600"), value)[0], 0)
+        exported = self.finish(self.start("list", self.name, "-json"))[1]
+        self.client.delete(key)
+        self.assertEqual(self.finish(self.start("import"), exported)[0], 0)
+        self.assertEqual(self.finish(self.start("get", key, "-raw")), (0, value))
+        self.assertEqual(self.finish(self.start("get", key)), (0, f"{key} = <6 bytes of binary data>\n"))
+
+    def test_terminal_gets_no_control_characters_of_keys_and_values(self):
+        self.client.put(self.name + "/\x1b", "a\x1b[2J\x9bé\tb")
+        terminal, end = os.openpty()
+        self.addCleanup(os.close, terminal)
+        with open(end, "w") as output:
+            subprocess.run([program("raftly-client"), "-deadline", str(TIMEOUT), ",".join(self.cluster.addresses), "list",
+                            self.name], stdout=output, check=True)
+            self.assertEqual(os.read(terminal, 1000).decode().strip(), self.name + r"/\u001b = a\u001b[2J\u009bé" + "\tb")
+
+    def test_keys_of_put_and_add_expire(self):
+        for command in (["put", self.name + "/put", "v"], ["add", self.name + "/add"]):
+            self.assertEqual(self.finish(self.start(*command, "-ttl", "1"))[0], 0)
+        self.assertTrue(eventually(lambda: not self.stored()))
+
 
 
 if __name__ == "__main__":

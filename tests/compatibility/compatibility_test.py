@@ -1,9 +1,11 @@
 """Checks that the current build keeps the frozen interfaces, and serves the data that version 0.1.0 has written."""
 
+import json
 import pathlib
 import shutil
 import tempfile
 import unittest
+import urllib.request
 
 from support import ROOT, TIMEOUT, main, program, run, single_node
 
@@ -55,11 +57,16 @@ class DataTest(unittest.TestCase):
 
     def serve(self, *flags):
         server = program("raftly-server"), "-id", "node1", "-data-dir", self.home / "data", *flags
-        return self.enterContext(raftly.Client([self.enterContext(single_node(*server))], deadline=TIMEOUT))
+        self.address = self.enterContext(single_node(*server))
+        return self.enterContext(raftly.Client([self.address], deadline=TIMEOUT))
 
     def assert_serves(self, client, *parts):
         for part in parts:
-            values = {one.key.removeprefix(part): one.value for one in client.list_all(part)}
+            found = {one.key.removeprefix(part): one for one in client.list_all(part)}
+            self.assertEqual(found.pop("binary").data, bytes(range(256)))
+            with urllib.request.urlopen(f"http://{self.address}/keys/{part}binary", timeout=TIMEOUT) as response:
+                self.assertGreater(json.load(response)["remaining_ms"], 364 * 24 * 3600 * 1000)
+            values = {key: one.value for key, one in found.items()}
             lease = int(values.pop("lease"))
             versions = values.pop("versions")
             self.assertEqual(values, {"text": 'grüße "ä"\n, appended', "number": "42", "leased": "", "then": "done"})

@@ -20,6 +20,7 @@ def write_keys(client, part):
     client.put(part + "versions", f"{text.version} {number.version}")
     client.delete(part + "deleted", if_version=client.put(part + "deleted", ""))
     client.transact({part + "text": text.version}, then=[{"op": "put", "key": part + "then", "value": "done"}])
+    client.put(part + "binary", bytes(range(256)), ttl=365 * 24 * 3600)
 
     lease, revoked = client.grant_lease(365 * 24 * 3600), client.grant_lease(3600)
     client.put(part + "lease", str(lease))

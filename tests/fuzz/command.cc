@@ -13,6 +13,7 @@
 #include "server/kv/store/transaction.h"
 #include "tests/fuzz/input.h"
 #include "tests/fuzz/targets.h"
+#include "tests/support/commands.h"
 
 namespace raftly::fuzz {
 namespace {
@@ -21,49 +22,10 @@ using Op = Command::Op;
 
 constexpr uint64_t kMaxCommands = 8;
 
-std::string EncodeAgain(const Command& command) {
-  switch (command.op) {
-    case Op::kPut:
-      return WithLease(*EncodePut(command.key, command.value, command.if_version), command.lease);
-    case Op::kAppend:
-      return *EncodeAppend(command.key, command.value, command.if_version);
-    case Op::kAdd:
-      return EncodeAdd(command.key, command.delta, command.if_version);
-    case Op::kDelete:
-      return EncodeDelete(command.key, command.if_version);
-    case Op::kTransaction:
-      return *EncodeTransaction(*command.transaction);
-    case Op::kClock:
-      return EncodeClock(command.tick);
-    case Op::kGrant:
-      return EncodeGrant(command.ttl_ms);
-    case Op::kKeepAlive:
-      return EncodeKeepAlive(command.lease);
-    case Op::kRevoke:
-      return EncodeRevoke(command.lease);
-    case Op::kNoOp:
-      break;
-  }
-  return "";
-}
-
-// Returns whether two commands are equal, including the contents of their transactions. Command::operator== is not
-// suitable, because it compares transactions by pointer.
-bool Same(const Command& a, const Command& b) {
-  if ((a.transaction == nullptr) != (b.transaction == nullptr)) return false;
-  if (a.transaction != nullptr && !(*a.transaction == *b.transaction)) return false;
-  return a.op == b.op && a.key == b.key && a.value == b.value && a.delta == b.delta && a.if_version == b.if_version &&
-         a.idempotency_key == b.idempotency_key && a.idempotency_index == b.idempotency_index && a.tick == b.tick &&
-         a.lease == b.lease && a.owner == b.owner && a.ttl_ms == b.ttl_ms;
-}
-
-void CheckCommand(const Command& command) {
-  if (command.op == Op::kNoOp) return;
-  std::string encoded = WithOwner(EncodeAgain(command), command.owner);
-  if (!command.idempotency_key.empty()) {
-    encoded = WithIdempotencyKey(std::move(encoded), command.idempotency_key, command.idempotency_index);
-  }
-  RAFTLY_CHECK(Same(DecodeCommand(encoded), command), "decoding an encoded command gives a different command");
+void CheckEncoding(Command command) {
+  const Command again = DecodeCommand(EncodeCommand(command));
+  command.fingerprint = again.fingerprint;
+  RAFTLY_CHECK(again == command, "decoding an encoded command gives a different command");
 }
 
 std::string StateOf(KvStore& store, size_t chunk) {
@@ -105,7 +67,7 @@ void FuzzCommand(std::string_view input) {
   for (uint64_t index = 1; index <= kMaxCommands; ++index) {
     const std::string data(bytes.Chunk());
     const Command command = DecodeCommand(data);
-    CheckCommand(command);
+    CheckEncoding(command);
     const Entry entry{.index = {index}, .term = {1}, .data = Bytes(data)};
     const std::string outcome = store.Apply(entry);
     CheckOutcome(outcome, command, entry.index);
@@ -129,19 +91,21 @@ std::vector<std::string> CommandSeeds() {
     for (const std::string& command : commands) AppendChunk(input, command);
     return input;
   };
-  const std::string transaction =
-      R"({"op":"txn","if":[{"key":"a","version":1}],"then":[{"op":"put","key":"b","value":"2"},{"op":"add","key":"b","by":3},)"
-      R"({"op":"get","key":"b"}],"else":[{"op":"append","key":"a","value":"x"},{"op":"delete","key":"a"}]})";
+  const std::string transaction = EncodeTransaction(
+      R"({"if":[{"key":"a","version":1}],"then":[{"op":"put","key":"b","value":"2"},{"op":"add","key":"b","by":3},)"
+      R"({"op":"get","key":"b"}],"else":[{"op":"append","key":"a","value":"x"},{"op":"delete","key":"a"}]})");
   return {
-      entries({*EncodePut("a", "1"), *EncodeAppend("a", "2", 1), EncodeAdd("a", 5), EncodeDelete("a", 3)}),
-      entries({*EncodePut("a", "\x01\xc3\xa4"), transaction, transaction}),
-      entries({EncodeClock({0, 1000, {.keys = 2, .ttl_ms = 500}}), WithIdempotencyKey(EncodeAdd("n", 1), "k"),
+      entries({EncodePut("a", "1"), EncodeAppend("a", "2", 1), EncodeAdd("a", 5), EncodeDelete("a", 3)}),
+      entries({EncodePut("a", "\x01\xc3\xa4\xff"), transaction, transaction}),
+      entries({EncodeClock(0, 1000, {.keys = 2, .ttl_ms = 500}), WithIdempotencyKey(EncodeAdd("n", 1), "k"),
                WithIdempotencyKey(EncodeAdd("n", 1), "k"), WithIdempotencyKey(EncodeDelete("n"), "k"),
-               WithIdempotencyKey(*EncodePut("m", "v"), "l", Index{1}),
-               EncodeClock({1000, 600, {.keys = 2, .ttl_ms = 500}})}),
-      entries({EncodeGrant(1000), WithLease(*EncodePut("a", "1"), {1}), WithOwner(EncodeGrant(2000), {7}),
-               EncodeKeepAlive({1}), EncodeClock({0, 1}), EncodeClock({1, 1000}), EncodeRevoke({3})}),
-      entries({"", "{}", R"({"op":"put","key":null,"value":7})", R"({"op":"clock","from":0,"by":1,"keys":0,"ttl":0})"}),
+               WithIdempotencyKey(EncodePut("m", "v"), "l", Index{1}),
+               EncodeClock(1000, 600, {.keys = 2, .ttl_ms = 500})}),
+      entries({EncodeGrant(1000), WithLease(EncodePut("a", "1"), {1}), WithOwner(EncodeGrant(2000), {7}),
+               EncodeKeepAlive({1}), EncodeClock(0, 1), EncodeClock(1, 1000), EncodeRevoke({3})}),
+      entries({WithTtl(EncodePut("a", "1"), 1000), WithTtl(EncodeAdd("n", 1), 1000), EncodeAdd("a", 1),
+               EncodeClock(0, 1000), EncodePut("n", "stays"), EncodeClock(1000, 5000)}),
+      entries({"", "{}", EncodePut("", "no key"), EncodeClock(0, 1, {.keys = 0, .ttl_ms = 0})}),
   };
 }
 

@@ -10,6 +10,7 @@
 #include "tests/fuzz/framing.h"
 #include "tests/fuzz/input.h"
 #include "tests/fuzz/targets.h"
+#include "tests/support/commands.h"
 
 namespace raftly::fuzz {
 namespace {
@@ -97,7 +98,7 @@ bool Load(KvStore& store, const std::vector<std::string>& blocks) {
 // it.
 void CheckState(const std::vector<std::string>& blocks) {
   KvStore store;
-  const Entry first{.index = {1}, .term = {1}, .data = Bytes(*EncodePut("before", "1"))};
+  const Entry first{.index = {1}, .term = {1}, .data = Bytes(EncodePut("before", "1"))};
   store.Apply(first);
   const auto before = store.digest();
   if (!Load(store, blocks)) {
@@ -138,9 +139,9 @@ std::vector<std::string> SnapshotSeeds() {
   const std::string state_of_nothing = StateOf(store);
   uint64_t index = 0;
   for (const std::string& command :
-       {*EncodePut("a", "1"), *EncodePut("key", "value"), EncodeClock({0, 5, {.keys = 3, .ttl_ms = 100}}),
-        EncodeGrant(1000), WithLease(*EncodePut("l", "1"), {4}), WithIdempotencyKey(EncodeAdd("n", 7), "k1"),
-        WithIdempotencyKey(EncodeDelete("a"), "k2"), *EncodePut("z", "")}) {
+       {EncodePut("a", "1"), EncodePut("key", "value"), EncodeClock(0, 5, {.keys = 3, .ttl_ms = 100}),
+        EncodeGrant(1000), WithLease(EncodePut("l", "1"), {4}), WithIdempotencyKey(EncodeAdd("n", 7), "k1"),
+        WithIdempotencyKey(EncodeDelete("a"), "k2"), EncodePut("z", "")}) {
     store.Apply({.index = {++index}, .term = {1}, .data = Bytes(command)});
   }
   const std::string state = StateOf(store);

@@ -117,6 +117,8 @@ const std::vector<Mutation> kMutations = {
     {"reject_late_requests", Simulator{"exactly once", 300}},
     {"evaluate_conditions_on_apply", NamedTest{"chaos_test", "Conditions.AreEvaluatedWhenAppliedNotWhenProposed"}},
     {"evaluate_conditions_on_apply", Simulator{"linearizability", 40}},
+    {"limit_clock_ticks", NamedTest{"chaos_test", "Machine.CountsNoTimeBeforeAWriteAgainstItsKey"}},
+    {"limit_clock_ticks", Simulator{"lease", 300}},
 };
 
 }  // namespace

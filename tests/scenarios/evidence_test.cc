@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "chaos/kv/kv_machine.h"
+#include "tests/support/commands.h"
 
 namespace raftly {
 namespace {

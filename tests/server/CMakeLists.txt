@@ -7,7 +7,7 @@ raftly_test(http_test PORTABLE_TOO
 
 raftly_test(kv_test
   SOURCES kv/command_test.cc kv/kv_service_test.cc kv/kv_store_test.cc kv/idempotency_table_test.cc kv/watch_test.cc
-          kv/cluster_clock_test.cc kv/digest_test.cc kv/lease_test.cc
+          kv/cluster_clock_test.cc kv/digest_test.cc kv/expiry_test.cc kv/lease_test.cc
   LIBS raftly_kv raftly_json absl::strings)
 
 raftly_test(api_test

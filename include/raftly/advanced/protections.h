@@ -96,6 +96,8 @@ struct Protections {
   bool idempotency_table_in_snapshots = true;
   // A conditional write, such as compare-and-swap, checks its condition when it is applied, not when it is proposed.
   bool evaluate_conditions_on_apply = true;
+  // While keys can expire, the store's clock advances in small steps, so that no time before a write counts against it.
+  bool limit_clock_ticks = true;
 
   bool operator==(const Protections&) const = default;
 };

@@ -19,8 +19,8 @@ uint32_t CombinedChecksum(uint32_t first, uint32_t second, uint64_t second_bytes
   return portable::CombineCrc32(first, second, second_bytes);
 }
 
-Fingerprint FingerprintOf(std::string_view text, std::string_view suffix) {
-  const std::array<uint32_t, 8> hash = portable::Sha256(std::string(text).append(suffix));
+Fingerprint FingerprintOf(std::string_view text) {
+  const std::array<uint32_t, 8> hash = portable::Sha256(text);
   return {(uint64_t{hash[0]} << 32) | hash[1], (uint64_t{hash[2]} << 32) | hash[3]};
 }
 

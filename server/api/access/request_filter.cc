@@ -26,12 +26,16 @@ bool IsPublic(const HttpRequest& request) {
   return need && !need->role && request.path() != "/api/session";
 }
 
-// Whether this is an API request from a web page of another origin. Checks the Sec-Fetch-Site header as well as Origin,
-// because browsers omit Origin for images and links. Despite its name, "Sec-Fetch-Site: same-site" indicates another
-// origin: the page has a different port or subdomain.
-bool IsCrossOrigin(const HttpRequest& request) {
+// Whether the browser says that this API request comes from a web page of another origin. Despite its name, "same-site"
+// is such an origin too: the page has a different port or subdomain.
+bool IsFromOtherSite(const HttpRequest& request) {
   const std::string_view site = request.header("Sec-Fetch-Site");
-  if ((site == "cross-site" || site == "same-site") && !IsPublic(request)) return true;
+  return (site == "cross-site" || site == "same-site") && !IsPublic(request);
+}
+
+// Whether the header Origin differs from the header Host. Behind a proxy that rewrites Host, that is true for the
+// dashboard's own requests too.
+bool IsCrossOrigin(const HttpRequest& request) {
   const std::string_view origin = request.header("Origin");
   if (origin.empty()) return false;
   const size_t scheme = origin.find("://");
@@ -53,6 +57,10 @@ std::optional<HttpResponse> RequestFilter::Rejection(HttpRequest& request, bool 
   // Health checks may use any Host header, because load balancers send them with a host name of their own.
   if (!policy_.hosts.AllowsHost(host) && !IsHealthCheck(request)) {
     return ErrorResponse(403, "unknown host name \"" + std::string(host) + "\"; use -allowed-hosts to allow it");
+  }
+  if (IsFromOtherSite(request)) {
+    return ErrorResponse(
+        403, "requests from web pages of another origin are rejected, because Raftly does not support CORS");
   }
   if (IsCrossOrigin(request) && !policy_.hosts.AllowsOrigin(request.header("Origin"))) {
     return ErrorResponse(

@@ -10,6 +10,7 @@
 #include "absl/strings/str_join.h"
 #include "base/readable.h"
 #include "server/api/health/local_problems.h"
+#include "server/kv/store/lease.h"
 
 namespace raftly {
 namespace {
@@ -41,6 +42,21 @@ std::optional<HealthProblem> CheckVoters(const Configuration& configuration) {
                                                 ", so the cluster survives no failure."),
                        .action = "Add a third voter.",
                        .docs = "docs/operations/members.md#add-a-node"};
+}
+
+std::optional<HealthProblem> CheckLeases(const Reports& reports) {
+  uint64_t leases = 0;
+  for (const auto& [id, report] : reports) leases = std::max(leases, report->clients.most_leases_of_one_owner);
+  if (leases <= kMaxLeasesPerOwner / 10 * 8) return std::nullopt;
+  return HealthProblem{
+      .kind = "too_many_leases",
+      .severity = leases < kMaxLeasesPerOwner ? Severity::kWarning : Severity::kCritical,
+      .title = "an application is running out of leases",
+      .evidence =
+          absl::StrCat("The tokens with one set of prefixes, or the clients without any, hold ", leases, " of their ",
+                       kMaxLeasesPerOwner, " leases. At that limit they can take no lease and no lock."),
+      .action = "Let the application write keys with `ttl_ms`, instead of taking a lease for each write.",
+      .docs = "docs/api.md#keys-that-expire"};
 }
 
 std::optional<HealthProblem> CheckVersions(const Reports& reports) {
@@ -94,8 +110,8 @@ bool IsConnectionProblem(const HealthProblem& problem) {
 
 std::vector<HealthProblem> FindClusterProblems(const Configuration& configuration, const Reports& reports) {
   std::vector<HealthProblem> problems;
-  for (auto found :
-       {CheckElections(reports), CheckVoters(configuration), CheckVersions(reports), CheckFaults(reports)}) {
+  for (auto found : {CheckElections(reports), CheckVoters(configuration), CheckLeases(reports), CheckVersions(reports),
+                     CheckFaults(reports)}) {
     if (found) problems.push_back(*std::move(found));
   }
   return problems;

@@ -13,7 +13,7 @@ namespace raftly {
 // The reports that are recent enough to be trusted.
 using Reports = std::map<NodeId, const NodeReport*>;
 
-// Returns the problems with elections, the number of voters, versions and injected faults.
+// Returns the problems with elections, the number of voters, leases, versions and injected faults.
 std::vector<HealthProblem> FindClusterProblems(const Configuration& configuration, const Reports& reports);
 
 // Returns the problem "memory_full" if the data has reached the lowest memory limit among the voters. `leader` is the

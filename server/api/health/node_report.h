@@ -94,6 +94,7 @@ struct ClientActivity {
   uint64_t requests_last_minute = 0;  // does not include the requests that the dashboard sends
   uint64_t watchers = 0;
   uint64_t leases = 0;
+  uint64_t most_leases_of_one_owner = 0;  // only in the report of a node
 
   bool operator==(const ClientActivity&) const = default;
 };

@@ -76,10 +76,7 @@ HttpResponse RenderPage(const KvStore::Page& page, bool values) {
     if (i > 0) json += ',';
     json += "{\"key\":";
     AppendJsonString(json, key);
-    if (values) {
-      json += ",\"value\":";
-      AppendJsonString(json, found.value.view());
-    }
+    if (values) AppendBytesField(json += ',', "value", found.value.view());
     absl::StrAppend(&json, ",\"version\":", found.version.value, "}");
     if (i > 0 && json.size() + kMaxPageEndBytes > kMaxPageBytes) {
       json.resize(before);
@@ -111,7 +108,8 @@ void KvApi::Register(Router& router) {
   const std::vector<std::string> retries = {"Idempotency-Key"};
   const std::vector<std::string> conditions_and_retries = {"If-Match", "If-None-Match", "Idempotency-Key"};
   router.Add("GET", kKeysPrefix, handle);
-  router.Add("PUT", kKeysPrefix, handle, {.body = true, .headers = conditions_and_retries});
+  router.Add("PUT", kKeysPrefix, handle,
+             {.body = true, .headers = conditions_and_retries, .parameters = {"raw", "lease", "ttl_ms"}});
   router.Add("DELETE", kKeysPrefix, handle, {.headers = conditions_and_retries});
   router.Add("POST", kKeysPrefix, handle, {.body = true, .headers = conditions_and_retries});
   router.Add("POST", kTransactionPath, handle, {.body = true, .headers = retries});
@@ -131,8 +129,8 @@ Time KvApi::DeadlineOf(const HttpRequest& request) const {
 }
 
 void KvApi::Handle(const HttpRequest& request, HttpResponder reply) {
-  const bool has_json = request.method == "PUT" || request.method == "POST";
-  if (!has_json || request.body.size() <= kMaxInlineBytes)
+  const bool has_body = request.method == "PUT" || request.method == "POST";
+  if (!has_body || request.body.size() <= kMaxInlineBytes)
     return Execute(request, std::move(reply), Batching::kBatched);
   reply.ContinueInBackground(
       [this, &request](HttpResponder later) { Execute(request, std::move(later), Batching::kImmediate); });

@@ -23,17 +23,35 @@ constexpr size_t kMaxIdempotencyKeyBytes = 64;  // without the index
 constexpr std::string_view kIndexSeparator = "@index=";
 constexpr char kIndexHeader[] = "Raftly-Index";
 
-// Builds {"key":…,"value":…}, with "lease" if the key has one.
-std::string PairJson(std::string_view key, std::string_view value, LeaseId lease) {
+// Builds {"key":…,"value":…}, with "lease" or "remaining_ms" if the key has one.
+std::string PairJson(std::string_view key, const KvResult& result) {
   std::string json;
-  json.reserve(key.size() + UsualJsonStringSize(value) + 24);
+  json.reserve(key.size() + UsualJsonStringSize(result.value.view()) + 24);
   json += "{\"key\":";
   AppendJsonString(json, key);
-  json += ",\"value\":";
-  AppendJsonString(json, value);
-  if (lease) absl::StrAppend(&json, ",\"lease\":", lease.value);
+  AppendBytesField(json += ',', "value", result.value.view());
+  if (result.lease) absl::StrAppend(&json, ",\"lease\":", result.lease.value);
+  if (result.remaining_ms) absl::StrAppend(&json, ",\"remaining_ms\":", *result.remaining_ms);
   json += "}";
   return json;
+}
+
+// Builds {"value":…,"version":…}.
+std::string NewValueJson(const KvResult& result) {
+  std::string json = "{";
+  AppendBytesField(json, "value", result.value.view());
+  absl::StrAppend(&json, ",\"version\":", result.version.value, "}");
+  return json;
+}
+
+// Any client may have written the value, so no browser may run it as a page or a script of this origin.
+HttpResponse RawResponse(std::string_view value, bool as_json) {
+  const char* const type = as_json         ? "application/json; charset=utf-8"
+                           : IsUtf8(value) ? "text/plain; charset=utf-8"
+                                           : "application/octet-stream";
+  return {.body = std::string(value),
+          .content_type = type,
+          .headers = {{"X-Content-Type-Options", "nosniff"}, {"Content-Security-Policy", "sandbox"}}};
 }
 
 // Builds a response that says: "this write was executed, but its resulting value or transaction results are no longer
@@ -46,20 +64,24 @@ std::string DroppedValueJson(const KvRequest& kv_request, const KvResult& result
                       R"(,"results":[],"value_dropped":true})");
 }
 
-std::string SuccessBody(const KvRequest& kv_request, const KvResult& result) {
-  if (kv_request.kind == KvRequest::Kind::kReadTransaction) return std::string(result.value.view());
-  if (kv_request.is_read()) return PairJson(kv_request.key, result.value.view(), result.lease);
-  if (result.value_dropped) return DroppedValueJson(kv_request, result);
+HttpResponse SuccessResponse(const KvRequest& kv_request, const KvResult& result) {
+  using enum KvRequest::ResponseBody;
+  if (result.value_dropped) return {.body = DroppedValueJson(kv_request, result)};
   switch (kv_request.response_body) {
-    case KvRequest::ResponseBody::kVersion:
-      return absl::StrCat("{\"version\":", result.version.value, "}");
-    case KvRequest::ResponseBody::kValue:
-      return absl::StrCat("{\"value\":", JsonString(result.value.view()), ",\"version\":", result.version.value, "}");
-    case KvRequest::ResponseBody::kJson:
-      return std::string(result.value.view());
-    case KvRequest::ResponseBody::kNewLease:
-      return LeaseJson(LeaseId{result.version.value}, kv_request.ttl_ms);
-    case KvRequest::ResponseBody::kEmpty:
+    case kKeyAndValue:
+      return {.body = PairJson(kv_request.key, result)};
+    case kRaw:
+    case kRawJson:
+      return RawResponse(result.value.view(), kv_request.response_body == kRawJson);
+    case kVersion:
+      return {.body = absl::StrCat("{\"version\":", result.version.value, "}")};
+    case kValue:
+      return {.body = NewValueJson(result)};
+    case kJson:
+      return {.body = std::string(result.value.view())};
+    case kNewLease:
+      return {.body = LeaseJson(LeaseId{result.version.value}, kv_request.ttl_ms)};
+    case kEmpty:
       break;
   }
   return {};
@@ -68,7 +90,7 @@ std::string SuccessBody(const KvRequest& kv_request, const KvResult& result) {
 // Returns a strong ETag (RFC 9110, section 8.8.3), such as "17" with its quotes.
 std::string ETag(Index version) { return absl::StrCat("\"", version.value, "\""); }
 
-absl::StatusOr<KvRequest> ParseTransactionOf(const HttpRequest& request) {
+absl::StatusOr<Command> ParseTransaction(const HttpRequest& request) {
   StrictJsonDocument body(request.body);
   Transaction transaction = ReadTransaction(body.object());
   if (absl::Status status = body.Finish(); !status.ok()) return status;
@@ -79,17 +101,7 @@ absl::StatusOr<KvRequest> ParseTransactionOf(const HttpRequest& request) {
       !std::ranges::all_of(transaction.otherwise, allowed)) {
     return absl::PermissionDeniedError(absl::StrCat(request.caller->name, " may only access keys with its prefixes"));
   }
-  KvRequest kv_request{.kind = KvRequest::Kind::kWrite, .key = {}, .response_body = KvRequest::ResponseBody::kJson};
-  // A transaction that only reads needs no log entry, so it also works while the disk or the memory is full.
-  if (IsReadOnly(transaction)) {
-    kv_request.kind = KvRequest::Kind::kReadTransaction;
-    kv_request.transaction = std::move(transaction);
-    return kv_request;
-  }
-  auto write = MakeTransaction(transaction);
-  if (!write.ok()) return write.status();
-  kv_request.write = *std::move(write);
-  return kv_request;
+  return Command{.op = Command::Op::kTransaction, .transaction = std::move(transaction)};
 }
 
 // The response to a read of an existing key if its If-Match or If-None-Match header does not hold.
@@ -101,27 +113,67 @@ HttpResponse FailedPreconditionOfRead(const Preconditions& preconditions, Index 
   return response;
 }
 
-absl::StatusOr<KvWrite> ParsePut(const HttpRequest& request, const std::string& key, const Condition& condition) {
+// Returns which form of a value the parameter `raw` asks for.
+absl::StatusOr<KvRequest::ResponseBody> ParseForm(const HttpRequest& request) {
+  const auto raw = QueryParameter(request.query(), "raw");
+  if (!raw.ok()) return raw.status();
+  if (!raw->has_value()) return KvRequest::ResponseBody::kKeyAndValue;
+  // Generated clients cannot send a parameter without a value.
+  if (**raw == "" || **raw == "true") return KvRequest::ResponseBody::kRaw;
+  if (**raw == "json") return KvRequest::ResponseBody::kRawJson;
+  return absl::InvalidArgumentError("raw: want no value, \"true\" or \"json\"");
+}
+
+// Returns 0 if the parameter is absent. Like the field with the same name, it must not be 0.
+absl::StatusOr<uint64_t> PositiveParameter(const HttpRequest& request, const char* name) {
+  const auto text = QueryParameter(request.query(), name);
+  if (!text.ok()) return text.status();
+  if (!text->has_value()) return 0;
+  if (const auto number = ParseNumber<uint64_t>(**text); number && *number > 0) return *number;
+  return absl::InvalidArgumentError(absl::StrCat(name, ": want a positive number"));
+}
+
+absl::StatusOr<Command> ParseRawPut(const HttpRequest& request) {
+  const auto lease = PositiveParameter(request, "lease");
+  if (!lease.ok()) return lease.status();
+  const auto ttl_ms = PositiveParameter(request, "ttl_ms");
+  if (!ttl_ms.ok()) return ttl_ms.status();
+  return Command{.op = Command::Op::kPut, .value = request.body, .lease = {*lease}, .ttl_ms = *ttl_ms};
+}
+
+absl::StatusOr<Command> ParsePut(const HttpRequest& request) {
+  const auto form = ParseForm(request);
+  if (!form.ok()) return form.status();
+  if (*form != KvRequest::ResponseBody::kKeyAndValue) return ParseRawPut(request);
+  if (!request.query().empty()) {
+    return absl::InvalidArgumentError(
+        "lease and ttl_ms are query parameters only together with ?raw; otherwise they are fields of the body");
+  }
   StrictJsonDocument body(request.body);
-  const auto value = body.object().Get<std::string_view>("value");
-  const LeaseId lease{body.object().Get<uint64_t>("lease", 0)};
-  // A variable that was never set must not create a key that stays forever.
-  if (!lease && body.object().Has("lease")) body.object().Fail("lease", "must be the id of a lease");
-  if (absl::Status status = body.Finish(); !status.ok()) return status;
-  auto write = MakePut(key, value, condition);
-  if (write.ok()) write->command = WithLease(std::move(write->command), lease);
-  return write;
+  const JsonObject put = body.object();
+  const bool has_value = put.Has("value") || put.Has("value_base64");
+  Command command{
+      .op = Command::Op::kPut, .value = GetBytes(put, "value"), .lease = ReadLease(put), .ttl_ms = ReadTtl(put)};
+  const absl::Status status = body.Finish();
+  if (status.ok()) return command;
+  if (has_value) return status;
+  return absl::InvalidArgumentError(
+      absl::StrCat(status.message(), R"(; send {"value":"TEXT"}, or add ?raw to the URL to store the body as it is)"));
 }
 
 // Parses a body such as {"add":5} or {"append":"text"}.
-absl::StatusOr<KvWrite> ParseUpdate(const HttpRequest& request, const std::string& key, const Condition& condition) {
+absl::StatusOr<Command> ParseUpdate(const HttpRequest& request) {
   StrictJsonDocument body(request.body);
   const JsonObject change = body.object();
   const auto add = change.Find<int64_t>("add");
-  const auto append = change.Find<std::string_view>("append");
+  auto append = FindBytes(change, "append");
   if (add.has_value() == append.has_value()) change.Fail("", "needs one of the fields \"add\" and \"append\"");
+  const uint64_t ttl_ms = ReadTtl(change);
   if (absl::Status status = body.Finish(); !status.ok()) return status;
-  return add ? MakeAdd(key, *add, condition) : MakeAppend(key, *append, condition);
+  return Command{.op = add ? Command::Op::kAdd : Command::Op::kAppend,
+                 .value = std::move(append).value_or(""),
+                 .delta = add.value_or(0),
+                 .ttl_ms = ttl_ms};
 }
 
 int ToHttpStatus(KvResult::Code code) {
@@ -156,35 +208,57 @@ int ToHttpStatus(KvResult::Code code) {
   return 503;
 }
 
-absl::StatusOr<KvRequest> ParseWithoutIdempotencyKey(const HttpRequest& request) {
-  if (request.path().starts_with(kLeasesPath)) return ParseLeaseWrite(request);
-  if (request.path() == kTransactionPath) return ParseTransactionOf(request);
-  auto preconditions = ParsePreconditions(request);
-  if (!preconditions.ok()) return preconditions.status();
-  const Condition& condition = preconditions->all;
-  auto key = PercentDecode(request.path().substr(sizeof kKeysPrefix - 1));
-  if (!key.ok()) return key.status();
-  KvRequest kv_request{.key = *std::move(key)};
-  if (request.method == "GET" || request.method == "HEAD") {
-    const auto stale = IsStaleRead(request);
-    if (!stale.ok()) return stale.status();
-    if (*stale) kv_request.kind = KvRequest::Kind::kReadStale;
-    kv_request.preconditions = *std::move(preconditions);
-    return kv_request;
-  }
-  kv_request.kind = KvRequest::Kind::kWrite;
-  kv_request.response_body =
-      request.method == "POST" ? KvRequest::ResponseBody::kValue : KvRequest::ResponseBody::kVersion;
-  auto write = request.method == "POST"     ? ParseUpdate(request, kv_request.key, condition)
-               : request.method == "DELETE" ? MakeDelete(kv_request.key, condition)
-                                            : ParsePut(request, kv_request.key, condition);
-  if (!write.ok()) return write.status();
-  kv_request.write = *std::move(write);
-  return kv_request;
+absl::StatusOr<std::string> ParseKey(const HttpRequest& request) {
+  return PercentDecode(request.path().substr(sizeof kKeysPrefix - 1));
 }
 
-// Adds the value of an Idempotency-Key header to a write. The value is "KEY" or "KEY@index=N".
-absl::Status AddIdempotencyKey(std::string_view value, KvRequest& kv_request) {
+absl::StatusOr<KvRequest> ParseRead(const HttpRequest& request) {
+  auto preconditions = ParsePreconditions(request);
+  if (!preconditions.ok()) return preconditions.status();
+  auto key = ParseKey(request);
+  if (!key.ok()) return key.status();
+  const auto stale = IsStaleRead(request);
+  if (!stale.ok()) return stale.status();
+  const auto form = ParseForm(request);
+  if (!form.ok()) return form.status();
+  return KvRequest{.kind = *stale ? KvRequest::Kind::kReadStale : KvRequest::Kind::kRead,
+                   .key = *std::move(key),
+                   .response_body = *form,
+                   .preconditions = *std::move(preconditions)};
+}
+
+absl::StatusOr<Command> ParseCommand(const HttpRequest& request) {
+  if (request.path().starts_with(kLeasesPath)) return ParseLeaseCommand(request);
+  if (request.path() == kTransactionPath) return ParseTransaction(request);
+  auto preconditions = ParsePreconditions(request);
+  if (!preconditions.ok()) return preconditions.status();
+  auto key = ParseKey(request);
+  if (!key.ok()) return key.status();
+  auto command = request.method == "POST"  ? ParseUpdate(request)
+                 : request.method == "PUT" ? ParsePut(request)
+                                           : Command{.op = Command::Op::kDelete};
+  if (!command.ok()) return command;
+  command->key = *std::move(key);
+  command->if_version = std::move(preconditions->all);
+  return command;
+}
+
+KvRequest::ResponseBody ResponseBodyOf(Command::Op op) {
+  using enum Command::Op;
+  using Body = KvRequest::ResponseBody;
+  if (op == kPut || op == kDelete) return Body::kVersion;
+  if (op == kAdd || op == kAppend) return Body::kValue;
+  if (op == kTransaction || op == kKeepAlive) return Body::kJson;
+  return op == kGrant ? Body::kNewLease : Body::kEmpty;
+}
+
+// Adds the request's Idempotency-Key, if any, to a write. The header's value is "KEY" or "KEY@index=N".
+absl::Status AddIdempotencyKey(const HttpRequest& request, Command& command) {
+  const auto is_key = [](const auto& one) { return absl::EqualsIgnoreCase(one.first, kIdempotencyKey); };
+  const auto count = std::ranges::count_if(request.headers, is_key);
+  if (count == 0) return absl::OkStatus();
+  if (count > 1) return absl::InvalidArgumentError("header \"Idempotency-Key\" is repeated");
+  const std::string_view value = request.header(kIdempotencyKey);
   const std::string_view key = value.substr(0, value.find(kIndexSeparator));
   if (key.empty() || key.size() > kMaxIdempotencyKeyBytes || !IsUtf8(key)) {
     return absl::InvalidArgumentError(absl::StrCat("Idempotency-Key: want 1 to ", kMaxIdempotencyKeyBytes, " bytes"));
@@ -192,14 +266,12 @@ absl::Status AddIdempotencyKey(std::string_view value, KvRequest& kv_request) {
   const std::string lower = absl::AsciiStrToLower(std::string(key));
   if (absl::StrContains(lower, "index=") || absl::StrContains(lower, "@idx="))
     return absl::InvalidArgumentError("Idempotency-Key: want the log index as \"KEY@index=N\"");
-  std::optional<Index> index;
   if (key.size() < value.size()) {
     const auto number = ParseNumber<uint64_t>(value.substr(key.size() + kIndexSeparator.size()));
     if (!number) return absl::InvalidArgumentError("Idempotency-Key: want a log index after \"@index=\"");
-    index = Index{*number};
+    command.idempotency_index = Index{*number};
   }
-  kv_request.write = WithIdempotencyKey(std::move(kv_request.write), key, index);
-  kv_request.has_idempotency_key = true;
+  command.idempotency_key = key;
   return absl::OkStatus();
 }
 
@@ -214,16 +286,23 @@ absl::StatusOr<bool> IsStaleRead(const HttpRequest& request) {
 }
 
 absl::StatusOr<KvRequest> ParseKvRequest(const HttpRequest& request) {
-  auto kv_request = ParseWithoutIdempotencyKey(request);
-  if (!kv_request.ok() || kv_request->is_read()) return kv_request;
-  kv_request->write.command = WithOwner(std::move(kv_request->write.command), LeaseOwnerOf(request));
-  const auto is_key = [](const auto& one) { return absl::EqualsIgnoreCase(one.first, kIdempotencyKey); };
-  if (std::ranges::count_if(request.headers, is_key) > 1) {
-    return absl::InvalidArgumentError("header \"Idempotency-Key\" is repeated");
+  if (request.method == "GET" || request.method == "HEAD") return ParseRead(request);
+  auto command = ParseCommand(request);
+  if (!command.ok()) return command.status();
+  KvRequest kv_request{.kind = KvRequest::Kind::kWrite, .key = {}, .response_body = ResponseBodyOf(command->op)};
+  // A transaction that only reads needs no log entry, so it also works while the disk or the memory is full.
+  if (command->op == Command::Op::kTransaction && IsReadOnly(command->transaction)) {
+    kv_request.kind = KvRequest::Kind::kReadTransaction;
+    kv_request.transaction = std::move(command->transaction);
+    return kv_request;
   }
-  const auto header = std::ranges::find_if(request.headers, is_key);
-  if (header == request.headers.end()) return kv_request;
-  if (absl::Status status = AddIdempotencyKey(header->second, *kv_request); !status.ok()) return status;
+  command->owner = LeaseOwnerOf(request);
+  if (absl::Status status = AddIdempotencyKey(request, *command); !status.ok()) return status;
+  auto write = MakeWrite(*command);
+  if (!write.ok()) return write.status();
+  kv_request.write = *std::move(write);
+  kv_request.ttl_ms = command->ttl_ms;
+  kv_request.has_idempotency_key = !command->idempotency_key.empty();
   return kv_request;
 }
 
@@ -246,8 +325,8 @@ HttpResponse ToHttpResponse(const KvRequest& kv_request, const KvResult& result)
   if (result.code == KvResult::Code::kOk && !kv_request.preconditions.all.Holds(result.version.value)) {
     return FailedPreconditionOfRead(kv_request.preconditions, result.version);
   }
-  HttpResponse response = result.code == KvResult::Code::kOk ? HttpResponse{.body = SuccessBody(kv_request, result)}
-                                                             : ToErrorResponse(result);
+  HttpResponse response =
+      result.code == KvResult::Code::kOk ? SuccessResponse(kv_request, result) : ToErrorResponse(result);
   if (result.version && kv_request.response_body != KvRequest::ResponseBody::kJson)
     response.headers.emplace_back("ETag", ETag(result.version));
   if (result.index && kv_request.has_idempotency_key)

@@ -22,8 +22,8 @@ struct KvRequest {
   Kind kind = Kind::kRead;
   std::string key;
   KvWrite write = {};  // set if `kind` is kWrite
-  enum class ResponseBody { kEmpty, kVersion, kValue, kJson, kNewLease };
-  ResponseBody response_body = ResponseBody::kEmpty;  // what the response to a successful write contains
+  enum class ResponseBody { kEmpty, kVersion, kValue, kJson, kNewLease, kKeyAndValue, kRaw, kRawJson };
+  ResponseBody response_body = ResponseBody::kEmpty;  // what the response contains if the request succeeds
   Preconditions preconditions = {};                   // set for reads; the condition of a write is part of its command
   uint64_t ttl_ms = 0;                                // for kNewLease: the time to live
   bool has_idempotency_key = false;

@@ -27,23 +27,16 @@ absl::StatusOr<LeaseId> ParseLeaseId(const HttpRequest& request) {
   return LeaseId{*id};
 }
 
-absl::StatusOr<KvRequest> ParseLeaseWrite(const HttpRequest& request) {
-  KvRequest parsed{.kind = KvRequest::Kind::kWrite, .key = {}};
+absl::StatusOr<Command> ParseLeaseCommand(const HttpRequest& request) {
   if (request.path() == kLeasesPath) {
     StrictJsonDocument body(request.body);
-    parsed.ttl_ms = body.object().GetInRange<uint64_t>("ttl_ms", kMinLeaseTtlMs, kMaxLeaseTtlMs);
+    const auto ttl_ms = body.object().GetInRange<uint64_t>("ttl_ms", kMinTtlMs, kMaxTtlMs);
     if (absl::Status status = body.Finish(); !status.ok()) return status;
-    parsed.write = {EncodeGrant(parsed.ttl_ms), Effect::kGrowsState};
-    parsed.response_body = KvRequest::ResponseBody::kNewLease;
-  } else {
-    const auto id = ParseLeaseId(request);
-    if (!id.ok()) return id.status();
-    const bool renews = request.method == "POST";
-    // Neither command needs memory. A full disk accepts only the revocation (see KvStore::FreesSpace).
-    parsed.write = {renews ? EncodeKeepAlive(*id) : EncodeRevoke(*id), Effect::kShrinksState};
-    if (renews) parsed.response_body = KvRequest::ResponseBody::kJson;
+    return Command{.op = Command::Op::kGrant, .ttl_ms = ttl_ms};
   }
-  return parsed;
+  const auto id = ParseLeaseId(request);
+  if (!id.ok()) return id.status();
+  return Command{.op = request.method == "POST" ? Command::Op::kKeepAlive : Command::Op::kRevoke, .lease = *id};
 }
 
 HttpResponse RenderLease(LeaseId id, const std::optional<LeaseInfo>& lease) {

@@ -21,7 +21,7 @@ LeaseOwner LeaseOwnerOf(const HttpRequest& request);
 // Returns the id in the request's path, or NotFound if it is not a number.
 absl::StatusOr<LeaseId> ParseLeaseId(const HttpRequest& request);
 // Parses a request that grants, renews or revokes a lease. Returns NotFound or InvalidArgument if it is invalid.
-absl::StatusOr<KvRequest> ParseLeaseWrite(const HttpRequest& request);
+absl::StatusOr<Command> ParseLeaseCommand(const HttpRequest& request);
 // The response to GET /api/leases/{id}.
 HttpResponse RenderLease(LeaseId id, const std::optional<LeaseInfo>& lease);
 

@@ -12,16 +12,15 @@ namespace {
 
 using Step = Transaction::Step;
 
-// Computes the value and lease that a key will have after `command`, and stores both in `command`. `current` is the
-// key's present value, or null if the key does not exist. Returns kDone, or the reason why the command must be
-// rejected, such as a version mismatch or an unknown lease.
+// Computes the value that a key will have after `command`, and stores it in `command`. `current` is the key's present
+// value, or null if the key does not exist. Returns kDone, or the reason why the command must be rejected, such as a
+// version mismatch or an unknown lease.
 WriteOutcome EvaluateCommand(Command& command, const VersionedValue* current, const StoreView& store) {
   using Kind = WriteOutcome::Kind;
   const Index version = current == nullptr ? Index{} : current->version;
   if (!command.if_version.Holds(version.value)) return {Kind::kPreconditionFailed, version};
   const bool keeps_lease = current != nullptr && current->lease == command.lease;
   if (command.lease && !keeps_lease && !store.may_attach(command.lease)) return {Kind::kNoSuchLease, {}};
-  if (command.op != Command::Op::kPut && current != nullptr) command.lease = current->lease;
   const std::string_view before = current == nullptr ? std::string_view() : current->value.view();
   switch (command.op) {
     case Command::Op::kPut:
@@ -47,6 +46,16 @@ WriteOutcome EvaluateCommand(Command& command, const VersionedValue* current, co
       break;
   }
   RAFTLY_CHECK(false, "only an operation on one key computes a value");
+}
+
+// Returns the key's state after an evaluated command, whose value it takes. Only a put changes the lifetime of a key
+// that exists.
+VersionedValue Written(Command& command, Index at, const VersionedValue* current, const StoreView& store) {
+  Bytes value(std::move(command.value));
+  if (command.op != Command::Op::kPut && current != nullptr)
+    return {std::move(value), at, current->lease, current->expires_ms};
+  const uint64_t expires_ms = command.ttl_ms == 0 ? 0 : store.clock_ms + kMaxExpiryTickMs + command.ttl_ms;
+  return {std::move(value), at, command.lease, expires_ms};
 }
 
 // Executes the steps of one transaction. Later steps see the changes of earlier ones.
@@ -86,10 +95,15 @@ class TransactionRunner {
 
  private:
   WriteOutcome::Kind Write(Command::Op op, const Step& step, const VersionedValue* current) {
-    Command command{.op = op, .key = step.key, .value = step.value, .delta = step.delta, .lease = step.lease};
+    Command command{.op = op,
+                    .key = step.key,
+                    .value = step.value,
+                    .delta = step.delta,
+                    .lease = step.lease,
+                    .ttl_ms = step.ttl_ms};
     const WriteOutcome outcome = EvaluateCommand(command, current, before_);
     if (outcome.kind != WriteOutcome::Kind::kDone) return outcome.kind;
-    changes_[step.key] = VersionedValue{Bytes(std::move(command.value)), at_, command.lease};
+    changes_[step.key] = Written(command, at_, current, before_);
     return AppendResult(&*changes_[step.key], op != Command::Op::kPut);
   }
 
@@ -97,10 +111,7 @@ class TransactionRunner {
   // `current` is null if the key does not exist.
   WriteOutcome::Kind AppendResult(const VersionedValue* current, bool value = true) {
     absl::StrAppend(&results_, ",\"version\":", current == nullptr ? 0 : current->version.value);
-    if (current != nullptr && value) {
-      results_ += ",\"value\":";
-      AppendJsonString(results_, current->value.view());
-    }
+    if (current != nullptr && value) AppendBytesField(results_ += ',', "value", current->value.view());
     results_ += '}';
     return results_.size() > kMaxResultBytes ? WriteOutcome::Kind::kTooLong : WriteOutcome::Kind::kDone;
   }
@@ -133,13 +144,14 @@ WriteOutcome EvaluateTransaction(const Transaction& transaction, Index at, const
 }
 
 WriteOutcome EvaluateWrite(Command& command, Index at, const StoreView& store, Effects& effects) {
-  if (command.op == Command::Op::kTransaction) return EvaluateTransaction(*command.transaction, at, store, effects);
-  WriteOutcome outcome = EvaluateCommand(command, store.find(command.key), store);
+  if (command.op == Command::Op::kTransaction) return EvaluateTransaction(command.transaction, at, store, effects);
+  const VersionedValue* const current = store.find(command.key);
+  WriteOutcome outcome = EvaluateCommand(command, current, store);
   if (outcome.kind != WriteOutcome::Kind::kDone) return outcome;
   outcome.version = at;
   if (command.op != Command::Op::kPut && command.op != Command::Op::kDelete) outcome.value = command.value;
   std::optional<VersionedValue>& value = effects.keys[std::move(command.key)];
-  if (command.op != Command::Op::kDelete) value = VersionedValue{Bytes(std::move(command.value)), at, command.lease};
+  if (command.op != Command::Op::kDelete) value = Written(command, at, current, store);
   return outcome;
 }
 

@@ -23,12 +23,17 @@ struct VersionedValue {
   // The three static members tell the container (StateMap) how to serialize a VersionedValue and estimate its size.
   static constexpr ItemType kType = ItemType::kKey;
   static constexpr size_t kOverheadBytes = 176;
-  static auto Fields(auto& self, auto visit) { return visit(self.version, self.lease, self.value); }
+  static auto Fields(auto& self, auto visit) { return visit(self.version, self.lease, self.expires_ms, self.value); }
 
-  Bytes value;         // the key's value; copies share the bytes
-  Index version;       // index of the log entry that last changed the key
-  LeaseId lease = {};  // the lease to which the key is attached; 0: none
+  Bytes value;              // the key's value; copies share the bytes
+  Index version;            // index of the log entry that last changed the key
+  LeaseId lease = {};       // the lease to which the key is attached; 0: none
+  uint64_t expires_ms = 0;  // when the key expires, on the replicated clock; 0: never
 };
+
+// While keys with a time to live exist, one tick advances the replicated clock by at most this much. The first tick
+// after a write also counts time that passed before the write, so the key's deadline includes this much more.
+inline constexpr uint64_t kMaxExpiryTickMs = 1000;
 
 // The new value of each key that a log entry changes, or nullopt if it deletes the key.
 using Changes = std::map<std::string, std::optional<VersionedValue>>;
@@ -44,6 +49,7 @@ struct Effects {
 struct StoreView {
   absl::FunctionRef<const VersionedValue*(std::string_view key)> find;  // returns null if the key does not exist
   absl::FunctionRef<bool(LeaseId)> may_attach;  // whether the command may attach keys to the lease
+  uint64_t clock_ms = 0;                        // the replicated clock
 };
 
 // Computes the outcome of a put, delete, add, append or transaction, without changing the store. On success, adds the

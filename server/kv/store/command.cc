@@ -1,54 +1,209 @@
 #include "server/kv/store/command.h"
 
+#include <algorithm>
+#include <bit>
+#include <concepts>
+#include <type_traits>
 #include <utility>
+#include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_join.h"
-#include "base/json.h"
+#include "base/big_endian.h"
 #include "base/utf8.h"
+#include "server/kv/store/fingerprint.h"
 
 namespace raftly {
 namespace {
 
-std::string WithField(std::string command, const char* name, const absl::AlphaNum& json) {
-  command.pop_back();
-  absl::StrAppend(&command, ",\"", name, "\":", json, "}");
-  return command;
+using Step = Transaction::Step;
+
+enum class Tag : uint8_t {
+  kOp = 1,
+  kKey,
+  kValue,
+  kDelta,
+  kLease,
+  kTtl,
+  kIfVersions,
+  kUnlessVersions,
+  kIf,
+  kThen,
+  kElse,
+  kVersion,
+  kFrom,
+  kBy,
+  kMaxRecords,
+  kRecordTtl,
+  kOwner,
+  kIdempotencyKey,
+  kFingerprint,
+  kIdempotencyIndex,
+};
+
+constexpr size_t kFieldHeaderBytes = sizeof(Tag) + sizeof(uint32_t);
+
+template <class T, class Type>
+concept MaybeConst = std::same_as<std::remove_const_t<T>, Type>;
+
+// The following functions call `visit` with the tag and the value of each field, in the order of the encoding.
+
+void VisitFields(MaybeConst<Transaction::Check> auto& check, auto visit) {
+  visit(Tag::kKey, check.key);
+  visit(Tag::kVersion, check.version);
 }
 
-void End(std::string& out, const Condition& condition) {
-  if (const auto& allowed = condition.one_of; allowed && allowed->size() == 1) {
-    // Encode a single version as a plain number, because JSON without lists is parsed much faster.
-    absl::StrAppend(&out, ",\"if_version\":", allowed->front());
-  } else if (allowed) {
-    absl::StrAppend(&out, ",\"if_versions\":[", absl::StrJoin(*allowed, ","), "]");
+void VisitOperands(auto& step_or_command, auto visit) {
+  visit(Tag::kOp, step_or_command.op);
+  visit(Tag::kKey, step_or_command.key);
+  visit(Tag::kValue, step_or_command.value);
+  visit(Tag::kDelta, step_or_command.delta);
+  visit(Tag::kLease, step_or_command.lease.value);
+  visit(Tag::kTtl, step_or_command.ttl_ms);
+}
+
+void VisitFields(MaybeConst<Step> auto& step, auto visit) { VisitOperands(step, visit); }
+
+void VisitFields(MaybeConst<Command> auto& command, auto visit) {
+  VisitOperands(command, visit);
+  visit(Tag::kIfVersions, command.if_version.one_of);
+  visit(Tag::kUnlessVersions, command.if_version.none_of);
+  visit(Tag::kIf, command.transaction.checks);
+  visit(Tag::kThen, command.transaction.then);
+  visit(Tag::kElse, command.transaction.otherwise);
+  visit(Tag::kFrom, command.tick.from_ms);
+  visit(Tag::kBy, command.tick.by_ms);
+  visit(Tag::kMaxRecords, command.tick.limits.keys);
+  visit(Tag::kRecordTtl, command.tick.limits.ttl_ms);
+  visit(Tag::kOwner, command.owner.value);
+  visit(Tag::kIdempotencyKey, command.idempotency_key);
+  visit(Tag::kFingerprint, command.fingerprint);
+  visit(Tag::kIdempotencyIndex, command.idempotency_index);
+}
+
+// Converts values to the data of fields and back. A number has no leading zero bytes, and each item of a list follows
+// its size. Read() returns false if the data is malformed.
+struct Codec {
+  template <class Number>
+  requires std::is_scalar_v<Number>
+  static void Write(std::string& out, Number number) {
+    const auto bits = static_cast<uint64_t>(number);
+    for (int bytes = 8 - std::countl_zero(bits) / 8; bytes-- > 0;) out += static_cast<char>(bits >> (8 * bytes));
   }
-  if (!condition.none_of.empty())
-    absl::StrAppend(&out, ",\"unless_versions\":[", absl::StrJoin(condition.none_of, ","), "]");
-  out.push_back('}');
-}
-
-Condition DecodeCondition(const JsonObject& command) {
-  Condition condition = command.Find<uint64_t>("if_version");
-  if (!condition) condition.one_of = command.Find<std::vector<uint64_t>>("if_versions");
-  condition.none_of = command.Get<std::vector<uint64_t>>("unless_versions", {});
-  return condition;
-}
-
-absl::StatusOr<std::string> EncodeWithValue(std::string_view head, std::string_view key, std::string_view value,
-                                            const Condition& condition) {
-  std::string out;
-  out.reserve(key.size() + UsualJsonStringSize(value) + 160);  // also for a lease and an idempotency key
-  out.append(head);
-  AppendJsonString(out, key);
-  out.append(R"(,"value":)");
-  AppendJsonString(out, value);
-  End(out, condition);
-  if (out.size() > kMaxCommandBytes) {
-    return absl::OutOfRangeError(absl::StrCat("the encoded command is too large: ", out.size(), " bytes, the limit is ",
-                                              kMaxCommandBytes, " bytes"));
+  template <class Number>
+  requires std::is_scalar_v<Number>
+  static bool Read(std::string_view data, Number& number) {
+    uint64_t bits = 0;
+    for (const char byte : data) bits = bits << 8 | static_cast<uint8_t>(byte);
+    number = static_cast<Number>(bits);
+    return data.size() <= (std::is_enum_v<Number> ? 1 : sizeof bits);
   }
-  return out;
+
+  static void Write(std::string& out, Index index) { Write(out, index.value); }
+  static bool Read(std::string_view data, Index& index) { return Read(data, index.value); }
+
+  static void Write(std::string& out, const std::string& bytes) { out += bytes; }
+  static bool Read(std::string_view data, std::string& bytes) {
+    bytes = data;
+    return true;
+  }
+
+  template <class T>
+  static void Write(std::string& out, const std::optional<T>& value) {
+    if (value) Write(out, *value);
+  }
+  template <class T>
+  static bool Read(std::string_view data, std::optional<T>& value) {
+    return Read(data, value.emplace());
+  }
+
+  template <class Item>
+  static void Write(std::string& out, const std::vector<Item>& items) {
+    for (const Item& item : items) WriteSized(out, item);
+  }
+  template <class Item>
+  static bool Read(std::string_view data, std::vector<Item>& items) {
+    items.clear();
+    while (!data.empty()) {
+      const auto item = TakeSized(data);
+      if (!item || !Read(*item, items.emplace_back())) return false;
+    }
+    return true;
+  }
+
+  template <class Struct>
+  requires std::is_aggregate_v<Struct>
+  static void Write(std::string& out, const Struct& fields) {
+    VisitFields(fields, [&out](Tag tag, const auto& value) { WriteField(out, tag, value); });
+  }
+  template <class Struct>
+  requires std::is_aggregate_v<Struct>
+  static bool Read(std::string_view data, Struct& fields) {
+    bool valid = true;
+    while (valid && !data.empty()) {
+      const auto found = static_cast<Tag>(data.front());
+      data.remove_prefix(sizeof found);
+      const auto field = TakeSized(data);
+      if (!field) return false;
+      VisitFields(fields, [&](Tag tag, auto& value) {
+        if (tag == found) valid = Read(*field, value);
+      });
+    }
+    return valid;
+  }
+
+  template <class T>
+  static void WriteField(std::string& out, Tag tag, const T& value) {
+    if (value == T{}) return;
+    out += static_cast<char>(tag);
+    WriteSized(out, value);
+  }
+
+  static void WriteSized(std::string& out, const auto& value) {
+    const size_t begin = out.append(sizeof(uint32_t), '\0').size();
+    Write(out, value);
+    std::string size;
+    PutBigEndian(size, static_cast<uint32_t>(out.size() - begin));
+    out.replace(begin - size.size(), size.size(), size);
+  }
+  static std::optional<std::string_view> TakeSized(std::string_view& data) {
+    if (data.size() < sizeof(uint32_t)) return std::nullopt;
+    const uint32_t size = GetBigEndian<uint32_t>(data, 0);
+    data.remove_prefix(sizeof size);
+    if (data.size() < size) return std::nullopt;
+    return std::exchange(data, data.substr(size)).substr(0, size);
+  }
+};
+
+absl::Status CheckTtl(uint64_t ttl_ms) {
+  if (ttl_ms >= kMinTtlMs && ttl_ms <= kMaxTtlMs) return absl::OkStatus();
+  return absl::InvalidArgumentError(absl::StrCat("ttl_ms must be from ", kMinTtlMs, " to ", kMaxTtlMs));
+}
+
+// Checks an operation on one key.
+template <class StepOrCommand>
+absl::Status CheckOperands(const StepOrCommand& operation) {
+  using Kind = StepOrCommand::Op;
+  if (operation.lease && operation.op != Kind::kPut) return absl::InvalidArgumentError("only a put takes a lease");
+  if (operation.ttl_ms != 0 && operation.op != Kind::kPut && operation.op != Kind::kAdd)
+    return absl::InvalidArgumentError("only a put and an add take ttl_ms");
+  if (operation.ttl_ms != 0 && operation.lease)
+    return absl::InvalidArgumentError("a key can have either a lease or ttl_ms, but not both");
+  absl::Status status = CheckKey(operation.key);
+  status.Update(CheckValue(operation.value));
+  if (operation.ttl_ms != 0) status.Update(CheckTtl(operation.ttl_ms));
+  return status;
+}
+
+absl::Status CheckTransaction(const Transaction& transaction) {
+  if (std::max({transaction.checks.size(), transaction.then.size(), transaction.otherwise.size()}) > kMaxSteps)
+    return absl::OutOfRangeError(absl::StrCat("a list of a transaction has more than ", kMaxSteps, " items"));
+  absl::Status status;
+  for (const Transaction::Check& check : transaction.checks) status.Update(CheckKey(check.key));
+  for (const auto* steps : {&transaction.then, &transaction.otherwise}) {
+    for (const Step& step : *steps)
+      status.Update(step.op <= Step::Op::kAppend ? CheckOperands(step) : absl::InvalidArgumentError("unknown step"));
+  }
+  return status;
 }
 
 }  // namespace
@@ -64,112 +219,50 @@ absl::Status CheckKey(std::string_view key) {
 }
 
 absl::Status CheckValue(std::string_view value) {
-  if (value.size() > kMaxValueBytes) {
-    return absl::OutOfRangeError(
-        absl::StrCat("the value is too long: ", value.size(), " bytes, the limit is ", kMaxValueBytes, " bytes"));
-  }
-  if (!IsUtf8(value)) return absl::InvalidArgumentError("the value is not UTF-8");
-  return absl::OkStatus();
-}
-
-absl::StatusOr<std::string> EncodePut(std::string_view key, std::string_view value, const Condition& condition) {
-  return EncodeWithValue(R"({"op":"put","key":)", key, value, condition);
-}
-
-absl::StatusOr<std::string> EncodeAppend(std::string_view key, std::string_view value, const Condition& condition) {
-  return EncodeWithValue(R"({"op":"append","key":)", key, value, condition);
-}
-
-std::string EncodeAdd(std::string_view key, int64_t delta, const Condition& condition) {
-  std::string out = R"({"op":"add","key":)";
-  AppendJsonString(out, key);
-  absl::StrAppend(&out, ",\"by\":", delta);
-  End(out, condition);
-  return out;
-}
-
-std::string EncodeDelete(std::string_view key, const Condition& condition) {
-  std::string out = R"({"op":"delete","key":)";
-  AppendJsonString(out, key);
-  End(out, condition);
-  return out;
-}
-
-std::string EncodeClock(const ClockTick& tick) {
-  return absl::StrCat(R"({"op":"clock","from":)", tick.from_ms, ",\"by\":", tick.by_ms, ",\"keys\":", tick.limits.keys,
-                      ",\"ttl\":", tick.limits.ttl_ms, "}");
-}
-
-std::string EncodeGrant(uint64_t ttl_ms) { return WithField(R"({"op":"grant"})", "ttl", ttl_ms); }
-
-std::string EncodeKeepAlive(LeaseId lease) { return WithField(R"({"op":"keep-alive"})", "lease", lease.value); }
-
-std::string EncodeRevoke(LeaseId lease) { return WithField(R"({"op":"revoke"})", "lease", lease.value); }
-
-std::string WithLease(std::string command, LeaseId lease) {
-  if (!lease) return command;
-  return WithField(std::move(command), "lease", lease.value);
-}
-
-std::string WithOwner(std::string command, LeaseOwner owner) {
-  if (!owner) return command;
-  return WithField(std::move(command), "owner", owner.value);
-}
-
-std::string WithIdempotencyKey(std::string command, std::string_view key, std::optional<Index> index) {
-  command = WithField(std::move(command), "idempotency_key", JsonString(key));
-  if (!index) return command;
-  return WithField(std::move(command), "idempotency_index", index->value);
-}
-
-std::string_view BeforeIdempotencyIndex(std::string_view command) {
-  // This text cannot be part of a key or a value, because JSON strings escape their quotes.
-  return command.substr(0, command.rfind(R"(,"idempotency_index":)"));
+  if (value.size() <= kMaxValueBytes) return absl::OkStatus();
+  return absl::OutOfRangeError(
+      absl::StrCat("the value is too long: ", value.size(), " bytes, the limit is ", kMaxValueBytes, " bytes"));
 }
 
 // All nodes must agree on which commands are valid, even if they run different versions of Raftly. So if you change
-// which commands this function accepts, add a feature bit, so that RaftNode::Propose can check that all nodes
-// support the change. The same applies if you change the JSON limits in base/json.h.
+// which commands this function accepts, add a feature bit, so that RaftNode::Propose can check that all nodes support
+// the change.
+absl::Status CheckCommand(const Command& command) {
+  switch (command.op) {
+    case Command::Op::kPut:
+    case Command::Op::kDelete:
+    case Command::Op::kAdd:
+    case Command::Op::kAppend:
+      return CheckOperands(command);
+    case Command::Op::kTransaction:
+      return CheckTransaction(command.transaction);
+    case Command::Op::kGrant:
+      return CheckTtl(command.ttl_ms);
+    case Command::Op::kClock:
+    case Command::Op::kKeepAlive:
+    case Command::Op::kRevoke:
+      return absl::OkStatus();
+    case Command::Op::kNoOp:
+      break;
+  }
+  return absl::InvalidArgumentError("unknown command");
+}
+
+std::string EncodeCommand(const Command& command) {
+  std::string out;
+  out.reserve(command.key.size() + command.value.size() + command.idempotency_key.size() + 16 * kFieldHeaderBytes);
+  VisitFields(command, [&](Tag tag, const auto& value) {
+    if (tag != Tag::kFingerprint) return Codec::WriteField(out, tag, value);
+    // The fingerprint covers the preceding fields, and so not the index: a process that repeats the write of another
+    // one may know only its key.
+    if (!command.idempotency_key.empty()) Codec::WriteField(out, tag, FingerprintOf(out)[0]);
+  });
+  return out;
+}
+
 Command DecodeCommand(std::string_view data) {
-  if (data.empty()) return {};  // a new leader appends an empty entry, which changes nothing
-  JsonDocument document(data);
-  const JsonObject object = document.object();
-  const auto text = [&object](std::string_view name) { return object.Get<std::string_view>(name, ""); };
-  const std::string_view op = text("op"), key = text("key"), value = text("value"),
-                         idempotency_key = text("idempotency_key");
-  Command command{
-      .key = std::string(key), .if_version = DecodeCondition(object), .idempotency_key = std::string(idempotency_key)};
-  if (op == "put" || op == "append") {
-    command.op = op == "put" ? Command::Op::kPut : Command::Op::kAppend;
-    command.value = std::string(value);
-    if (op == "put") command.lease = {object.Get<uint64_t>("lease", 0)};
-  } else if (op == "delete") {
-    command.op = Command::Op::kDelete;
-  } else if (op == "add") {
-    command.op = Command::Op::kAdd;
-    command.delta = object.Get<int64_t>("by");
-  } else if (op == "txn") {
-    command = {.op = Command::Op::kTransaction, .key = {}, .idempotency_key = std::move(command.idempotency_key)};
-    command.transaction = std::make_shared<const Transaction>(ReadTransaction(object));
-  } else if (op == "clock") {
-    command = {.op = Command::Op::kClock, .key = {}};
-    command.tick = {.from_ms = object.Get<uint64_t>("from"),
-                    .by_ms = object.Get<uint64_t>("by"),
-                    .limits = {.keys = object.Get<uint64_t>("keys"), .ttl_ms = object.Get<uint64_t>("ttl")}};
-  } else if (op == "grant") {
-    command = {.op = Command::Op::kGrant, .key = {}, .idempotency_key = std::string(idempotency_key)};
-    command.ttl_ms = object.GetInRange<uint64_t>("ttl", kMinLeaseTtlMs, kMaxLeaseTtlMs);
-  } else if (op == "keep-alive" || op == "revoke") {
-    command = {.op = op == "revoke" ? Command::Op::kRevoke : Command::Op::kKeepAlive,
-               .key = {},
-               .idempotency_key = std::string(idempotency_key),
-               .lease = {object.Get<uint64_t>("lease")}};
-  }
-  command.owner = {object.Get<uint64_t>("owner", 0)};
-  if (!command.idempotency_key.empty()) {
-    if (const auto index = object.Find<uint64_t>("idempotency_index")) command.idempotency_index = Index{*index};
-  }
-  if (!document.ok() || command.op == Command::Op::kNoOp) return {};
+  Command command;
+  if (!Codec::Read(data, command) || !CheckCommand(command).ok()) return {};
   return command;
 }
 

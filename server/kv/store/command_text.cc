@@ -22,7 +22,7 @@ std::string ToString(const Command& command) {
     case Command::Op::kRevoke:
       return absl::StrCat("revoke lease ", command.lease.value);
     case Command::Op::kTransaction:
-      return absl::StrCat("txn of ", command.transaction->then.size(), " or ", command.transaction->otherwise.size());
+      return absl::StrCat("txn of ", command.transaction.then.size(), " or ", command.transaction.otherwise.size());
     case Command::Op::kDelete:
       return absl::StrCat("del ", command.key);
     case Command::Op::kNoOp:

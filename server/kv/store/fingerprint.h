@@ -10,7 +10,7 @@ namespace raftly {
 
 using Fingerprint = std::array<uint64_t, 2>;
 
-// Returns the first 128 bits of the SHA-256 hash of `text` followed by `suffix`.
-Fingerprint FingerprintOf(std::string_view text, std::string_view suffix = {});
+// Returns the first 128 bits of the SHA-256 hash of `text`.
+Fingerprint FingerprintOf(std::string_view text);
 
 }  // namespace raftly

@@ -6,12 +6,10 @@
 
 namespace raftly {
 
-IdempotentRequest IdempotentRequest::Of(const Command& command, std::string_view data) {
+IdempotentRequest IdempotentRequest::Of(const Command& command) {
   Fingerprint key = FingerprintOf(command.idempotency_key);
   key[0] ^= command.owner.value;
-  // The index does not identify the write: a process that repeats the write of another one may know only its key.
-  const std::string_view write = command.idempotency_index ? BeforeIdempotencyIndex(data) : data;
-  return {key, FingerprintOf(write, write.size() < data.size() ? "}" : "")[0]};
+  return {key, command.fingerprint};
 }
 
 std::optional<WriteOutcome> IdempotencyTable::Find(const IdempotentRequest& request) const {

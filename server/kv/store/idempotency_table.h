@@ -31,8 +31,7 @@
 namespace raftly {
 
 struct IdempotentRequest {
-  // `command` is the decoded form of `data`.
-  static IdempotentRequest Of(const Command& command, std::string_view data);
+  static IdempotentRequest Of(const Command& command);
 
   Fingerprint key = {};  // hash of the idempotency key and its owner
   uint64_t command = 0;  // hash of the command; detects reuse of the idempotency key for a different command

@@ -16,6 +16,9 @@ struct KvStats {
   uint64_t stored_bytes = 0;  // estimate of the memory for keys, values, leases and idempotency records
   uint64_t clock_ms = 0;      // the store's current time, which the leader advances through log entries
   uint64_t leases = 0;
+  uint64_t most_leases_of_one_owner = 0;
+  uint64_t expiring_keys = 0;     // keys with a time to live
+  bool has_overdue_keys = false;  // whether the latest tick has left expired keys to later ticks
   uint64_t idempotency_records = 0;
   // The following counters are not replicated. They cover the entries that this process has applied.
   uint64_t expired_leases = 0;

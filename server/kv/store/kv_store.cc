@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "absl/container/btree_set.h"
 #include "absl/strings/str_cat.h"
 #include "server/kv/store/idempotency_table.h"
 #include "server/kv/store/kv_state.h"
@@ -15,14 +16,16 @@ namespace raftly {
 namespace {
 
 // Approximate limit on the expired items that one tick deletes, because a slow tick would delay writes. A tick is a log
-// entry that advances the store's clock. The limit applies separately to idempotency records and to leases, including
-// their keys. Later ticks delete the rest.
+// entry that advances the store's clock. The limit applies separately to keys with a time to live, to idempotency
+// records, and to leases, including their keys. Later ticks delete the rest.
 constexpr size_t kExpiriesPerTick = 10'000;
 // Each write that adds an idempotency record deletes up to this many expired ones, so expiry keeps up with any load.
 constexpr size_t kExpiriesPerWrite = 2;
+constexpr size_t kDeadlineBytes = 32;  // estimate of the additional memory for a key with a time to live
 
 bool IsSafeToRepeat(const Command& command) {
-  return command.op == Command::Op::kKeepAlive || (command.transaction && IsReadOnly(*command.transaction));
+  return command.op == Command::Op::kKeepAlive ||
+         (command.op == Command::Op::kTransaction && IsReadOnly(command.transaction));
 }
 
 }  // namespace
@@ -51,16 +54,29 @@ struct KvStore::State {
     if (item.type() != ItemType::kKey) return idempotency.Load(item);
     if (!keys.Load(item)) return false;
     const auto& [key, value] = *keys.sorted().rbegin();
+    if (value.get().expires_ms != 0) deadlines.emplace(value.get().expires_ms, key);
     const LeaseId lease = value.get().lease;
     if (!lease) return true;
     leases.Move(std::string(key), LeaseId{}, lease);
     return leases.Find(lease, LeaseOwner{}) != nullptr;
+  }
+  // Like StateMap::Exchange, but also updates the key's lease and deadline.
+  void ExchangeKey(const std::string& key, std::optional<VersionedValue>& value) {
+    const LeaseId lease = value ? value->lease : LeaseId{};
+    const uint64_t expires_ms = value ? value->expires_ms : 0;
+    if (const VersionedValue* old = deadlines.empty() ? nullptr : keys.Find(key))
+      deadlines.erase({old->expires_ms, key});
+    keys.Exchange(key, value);
+    if (expires_ms != 0) deadlines.emplace(expires_ms, keys.sorted().find(key)->first);
+    leases.Move(key, value ? value->lease : LeaseId{}, lease);
   }
 
   // The replicated clock. Holds one item, or none until a log entry first advances the clock.
   StateMap<uint8_t, Clock> last_tick;
   LeaseTable leases;
   StateMap<std::string, VersionedValue, HashStorage<VersionedValue>> keys;
+  // The keys that have a time to live, in the order of their expiry. The views refer to `keys`.
+  absl::btree_set<std::pair<uint64_t, std::string_view>> deadlines;
   IdempotencyTable idempotency;
 };
 
@@ -155,6 +171,7 @@ KvStore::KvStore(const Protections& protections, size_t change_bytes)
       deduplication_(protections.deduplication),
       table_in_snapshots_(protections.idempotency_table_in_snapshots),
       reject_late_requests_(protections.reject_late_requests),
+      limit_ticks_(protections.limit_clock_ticks),
       state_(std::make_shared<State>(early_drops_)) {}
 KvStore::~KvStore() = default;
 
@@ -164,28 +181,28 @@ std::string KvStore::Apply(const Entry& entry) {
   Effects effects;
   const WriteOutcome outcome = command.idempotency_key.empty() || !deduplication_
                                    ? Execute(command, entry.index, effects)
-                                   : ExecuteOnce(command, entry, effects);
+                                   : ExecuteOnce(command, entry.index, effects);
   Commit(effects, entry.index);
   return outcome == WriteOutcome{.version = entry.index} ? std::string() : EncodeOutcome(outcome);
 }
 
-WriteOutcome KvStore::ExecuteOnce(Command& command, const Entry& entry, Effects& effects) {
-  const IdempotentRequest request = IdempotentRequest::Of(command, entry.data.view());
+WriteOutcome KvStore::ExecuteOnce(Command& command, Index at, Effects& effects) {
+  const IdempotentRequest request = IdempotentRequest::Of(command);
   const std::optional<Index> seen = command.idempotency_index;
   if (auto first = state_->idempotency.Find(request)) {
-    if (seen) state_->idempotency.Renew(request, *seen, entry.index);
+    if (seen) state_->idempotency.Renew(request, *seen, at);
     return *std::move(first);
   }
-  if (IsSafeToRepeat(command)) return Execute(command, entry.index, effects);
-  if (seen && reject_late_requests_ && !state_->idempotency.IsCertainlyNew(*seen, entry.index)) {
+  if (IsSafeToRepeat(command)) return Execute(command, at, effects);
+  if (seen && reject_late_requests_ && !state_->idempotency.IsCertainlyNew(*seen, at)) {
     return {WriteOutcome::Kind::kTooLate, {}};
   }
-  WriteOutcome outcome = Execute(command, entry.index, effects);
+  WriteOutcome outcome = Execute(command, at, effects);
   WriteOutcome::Kind without_value = outcome.kind;
   if (outcome.kind == WriteOutcome::Kind::kDone && !outcome.value.empty()) {
     without_value = effects.took_else ? WriteOutcome::Kind::kElseValueDropped : WriteOutcome::Kind::kValueDropped;
   }
-  state_->idempotency.Insert(request, entry.index, outcome, without_value);
+  state_->idempotency.Insert(request, at, outcome, without_value);
   const State::Clock clock = state_->clock();
   state_->idempotency.Expire(clock.now_ms, clock.limits, kExpiriesPerWrite);
   return outcome;
@@ -218,7 +235,7 @@ WriteOutcome KvStore::WriteKeys(Command& command, Index at, Effects& effects) co
     return lease != nullptr && lease->owner == command.owner;
   };
   const auto find = [this](std::string_view key) { return state_->keys.Find(key); };
-  WriteOutcome outcome = EvaluateWrite(command, at, {find, may_attach}, effects);
+  WriteOutcome outcome = EvaluateWrite(command, at, {find, may_attach, state_->clock().now_ms}, effects);
   if (FitsIntoLeases(effects.keys)) return outcome;
   effects.keys.clear();
   return {WriteOutcome::Kind::kLeaseFull, {}};
@@ -261,10 +278,15 @@ void KvStore::AdvanceClock(const ClockTick& tick, Effects& effects) {
   // Ignore a tick if the clock has moved since the leader measured it. Otherwise two ticks that measured the same
   // period would both be counted.
   if (tick.from_ms != state_->clock().now_ms || tick.by_ms == 0) return;
-  const uint64_t now_ms = tick.from_ms + std::min(tick.by_ms, kMaxTickMs);
+  const uint64_t max_ms = limit_ticks_ && !state_->deadlines.empty() ? kMaxExpiryTickMs : kMaxTickMs;
+  const uint64_t now_ms = tick.from_ms + std::min(tick.by_ms, max_ms);
   state_->last_tick.Set(State::Clock::kId, State::Clock{now_ms, tick.limits});
   state_->idempotency.OnTick(now_ms);
   state_->idempotency.Expire(now_ms, tick.limits, kExpiriesPerTick);
+  for (const auto& [expires_ms, key] : state_->deadlines) {
+    if (expires_ms > now_ms || effects.keys.size() == kExpiriesPerTick) break;
+    effects.keys.emplace(key, std::nullopt);
+  }
   MutexLock lock(mutex_);
   state_->leases.OnTick(now_ms);
   effects.ended_leases = state_->leases.Expired(now_ms, kExpiriesPerTick);
@@ -286,11 +308,7 @@ void KvStore::Commit(Effects& effects, Index at) {
   }
   {
     MutexLock lock(mutex_);
-    for (auto& [key, value] : effects.keys) {
-      const LeaseId new_lease = value ? value->lease : LeaseId{};
-      state_->keys.Exchange(key, value);
-      state_->leases.Move(key, value ? value->lease : LeaseId{}, new_lease);
-    }
+    for (auto& [key, value] : effects.keys) state_->ExchangeKey(key, value);
     for (const LeaseId id : effects.ended_leases) state_->leases.Set(id, std::nullopt);
     Publish(at);
   }
@@ -302,10 +320,12 @@ void KvStore::Publish(Index applied) {
   const StateTotals totals =
       state_->last_tick.totals() + state_->leases.totals() + state_->keys.totals() + state_->idempotency.totals();
   digest_ = {applied, totals.digest};
-  stats_.stored_bytes = totals.bytes;
-  memory_bytes_ = totals.bytes;
+  stats_.stored_bytes = totals.bytes + state_->deadlines.size() * kDeadlineBytes;
+  memory_bytes_ = stats_.stored_bytes;
   stats_.clock_ms = state_->clock().now_ms;
   stats_.leases = state_->leases.size();
+  stats_.expiring_keys = state_->deadlines.size();
+  stats_.has_overdue_keys = stats_.expiring_keys > 0 && state_->deadlines.begin()->first <= stats_.clock_ms;
   stats_.idempotency_records = state_->idempotency.size();
   stats_.early_drops = early_drops_;
 }
@@ -316,6 +336,12 @@ std::optional<VersionedValue> KvStore::Find(std::string_view key) const {
   MutexLock lock(mutex_);
   const VersionedValue* const found = state_->keys.Find(key);
   return found != nullptr ? std::optional(*found) : std::nullopt;
+}
+
+std::optional<uint64_t> KvStore::RemainingMs(const VersionedValue& found) const {
+  if (found.expires_ms == 0) return std::nullopt;
+  MutexLock lock(mutex_);
+  return found.expires_ms - std::min(found.expires_ms, stats_.clock_ms + kMaxExpiryTickMs);
 }
 
 std::optional<Bytes> KvStore::Get(std::string_view key) const {
@@ -391,7 +417,9 @@ void KvStore::ForEach(absl::FunctionRef<void(std::string_view, const VersionedVa
 
 KvStats KvStore::stats() const {
   MutexLock lock(mutex_);
-  return stats_;
+  KvStats stats = stats_;
+  stats.most_leases_of_one_owner = state_->leases.HighestCount();
+  return stats;
 }
 
 KvStore::Digest KvStore::digest() const {

@@ -61,6 +61,8 @@ class KvStore : public RawStateMachine {
 
   // The following functions may be called from any thread.
   std::optional<VersionedValue> Find(std::string_view key) const;
+  // For how long a key that Find() has returned will at least still exist. Returns nullopt if it has no time to live.
+  std::optional<uint64_t> RemainingMs(const VersionedValue& found) const;
   std::optional<Bytes> Get(std::string_view key) const;
   // Lists the keys that begin with `prefix` and sort after the key `after`, in byte order. The list ends once it has
   // `limit` keys, or once the total size of its keys and values reaches `bytes`.
@@ -89,7 +91,7 @@ class KvStore : public RawStateMachine {
   class Reader;
   class Writer;
 
-  WriteOutcome ExecuteOnce(Command& command, const Entry& entry, Effects& effects);
+  WriteOutcome ExecuteOnce(Command& command, Index at, Effects& effects);
   WriteOutcome Execute(Command& command, Index at, Effects& effects);
   WriteOutcome WriteKeys(Command& command, Index at, Effects& effects) const;
   bool FitsIntoLeases(const Changes& changes) const;
@@ -103,6 +105,7 @@ class KvStore : public RawStateMachine {
   const bool deduplication_;
   const bool table_in_snapshots_;
   const bool reject_late_requests_;
+  const bool limit_ticks_;
   EarlyDrops early_drops_;  // used only on the executor that runs Apply()
   mutable Mutex mutex_;
   // The only writer is the executor that runs Apply(). It needs no lock to read, but holds `mutex_` to change keys or

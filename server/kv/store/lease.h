@@ -20,8 +20,9 @@ using LeaseId = Counter<struct LeaseIdTag>;
 // The value 0 stands for the clients with access to all keys. Idempotency keys belong to an owner too.
 using LeaseOwner = Counter<struct LeaseOwnerTag>;
 
-inline constexpr uint64_t kMinLeaseTtlMs = 1000;
-inline constexpr uint64_t kMaxLeaseTtlMs = uint64_t{365} * 24 * 3600 * 1000;
+// The range of the time to live, for leases and for keys.
+inline constexpr uint64_t kMinTtlMs = 1000;
+inline constexpr uint64_t kMaxTtlMs = uint64_t{365} * 24 * 3600 * 1000;
 inline constexpr size_t kMaxLeasesPerOwner = 100'000;
 // When a lease ends, all its keys are deleted in one step while other writes wait. This limit keeps the wait short.
 inline constexpr size_t kMaxKeysPerLease = 1000;

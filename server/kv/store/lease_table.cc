@@ -1,5 +1,7 @@
 #include "server/kv/store/lease_table.h"
 
+#include <algorithm>
+
 namespace raftly {
 namespace {
 
@@ -21,6 +23,12 @@ const LeaseTable::Keys& LeaseTable::KeysOf(LeaseId id) const {
 size_t LeaseTable::CountOf(LeaseOwner owner) const {
   const auto found = counts_.find(owner);
   return found == counts_.end() ? 0 : found->second;
+}
+
+size_t LeaseTable::HighestCount() const {
+  size_t highest = 0;
+  for (const auto& [owner, count] : counts_) highest = std::max(highest, count);
+  return highest;
 }
 
 void LeaseTable::Set(LeaseId id, std::optional<Lease> lease) {

@@ -39,6 +39,7 @@ class LeaseTable {
   const Lease* Find(LeaseId id, LeaseOwner caller) const;
   const Keys& KeysOf(LeaseId id) const;
   size_t CountOf(LeaseOwner owner) const;
+  size_t HighestCount() const;
 
   // Stores a lease, or deletes it if `lease` is nullopt. Detach its keys before deleting it.
   void Set(LeaseId id, std::optional<Lease> lease);

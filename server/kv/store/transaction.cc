@@ -19,15 +19,15 @@ Step ReadStep(const JsonObject& object) {
   const auto op = std::find(kNames.begin(), kNames.end(), object.Get<std::string_view>("op"));
   if (op == kNames.end()) {
     // Without a valid operation, the fields of every operation count as known.
-    for (const char* field : {"key", "value", "by", "lease"}) object.Has(field);
+    for (const char* field : {"key", "value", "value_base64", "by", "lease", "ttl_ms"}) object.Has(field);
     object.Fail("op", "must be get, put, delete, add or append");
     return {};
   }
   Step step{.op = static_cast<Op>(op - kNames.begin()), .key = object.Get<std::string>("key")};
-  if (step.op == Op::kPut || step.op == Op::kAppend) step.value = object.Get<std::string>("value");
+  if (step.op == Op::kPut || step.op == Op::kAppend) step.value = GetBytes(object, "value");
   if (step.op == Op::kAdd) step.delta = object.Get<int64_t>("by");
-  if (step.op == Op::kPut) step.lease = {object.Get<uint64_t>("lease", 0)};
-  if (step.op == Op::kPut && !step.lease && object.Has("lease")) object.Fail("lease", "must be the id of a lease");
+  if (step.op == Op::kPut) step.lease = ReadLease(object);
+  if (step.op == Op::kPut || step.op == Op::kAdd) step.ttl_ms = ReadTtl(object);
   object.Fail("key", CheckKey(step.key));
   object.Fail("value", CheckValue(step.value));
   return step;
@@ -51,26 +51,6 @@ std::vector<Item> ReadEach(const JsonObject& object, std::string_view name, Item
   return items;
 }
 
-void AppendStep(std::string& out, const Step& step) {
-  absl::StrAppend(&out, "{\"op\":\"", std::string(ToString(step.op)), "\",\"key\":");
-  AppendJsonString(out, step.key);
-  if (step.op == Op::kPut || step.op == Op::kAppend) {
-    if (out.size() < step.value.size()) out.reserve(out.size() + UsualJsonStringSize(step.value) + 256);
-    out += ",\"value\":";
-    AppendJsonString(out, step.value);
-  }
-  if (step.op == Op::kAdd) absl::StrAppend(&out, ",\"by\":", step.delta);
-  if (step.lease) absl::StrAppend(&out, ",\"lease\":", step.lease.value);
-  out += '}';
-}
-
-void AppendSteps(std::string& out, const std::vector<Step>& steps) {
-  for (size_t i = 0; i < steps.size(); ++i) {
-    if (i > 0) out += ',';
-    AppendStep(out, steps[i]);
-  }
-}
-
 }  // namespace
 
 std::string_view ToString(Op op) { return kNames[static_cast<size_t>(op)]; }
@@ -89,30 +69,14 @@ Transaction ReadTransaction(const JsonObject& object) {
           .otherwise = ReadEach(object, "else", ReadStep)};
 }
 
-absl::StatusOr<Transaction> ParseTransaction(std::string_view text) {
-  JsonDocument document(text);
-  Transaction transaction = ReadTransaction(document.object());
-  if (!document.ok()) return document.status();
-  return transaction;
+LeaseId ReadLease(const JsonObject& write) {
+  const LeaseId lease{write.Get<uint64_t>("lease", 0)};
+  if (!lease && write.Has("lease")) write.Fail("lease", "must be the id of a lease");
+  return lease;
 }
 
-absl::StatusOr<std::string> EncodeTransaction(const Transaction& transaction) {
-  std::string out = R"({"op":"txn","if":[)";
-  for (size_t i = 0; i < transaction.checks.size(); ++i) {
-    out += i > 0 ? ",{\"key\":" : "{\"key\":";
-    AppendJsonString(out, transaction.checks[i].key);
-    absl::StrAppend(&out, ",\"version\":", transaction.checks[i].version, "}");
-  }
-  out += "],\"then\":[";
-  AppendSteps(out, transaction.then);
-  out += "],\"else\":[";
-  AppendSteps(out, transaction.otherwise);
-  out += "]}";
-  if (out.size() > kMaxCommandBytes) {
-    return absl::OutOfRangeError(absl::StrCat("the encoded command is too large: ", out.size(), " bytes, the limit is ",
-                                              kMaxCommandBytes, " bytes"));
-  }
-  return out;
+uint64_t ReadTtl(const JsonObject& write) {
+  return write.Has("ttl_ms") ? write.GetInRange<uint64_t>("ttl_ms", kMinTtlMs, kMaxTtlMs) : 0;
 }
 
 }  // namespace raftly

@@ -1,6 +1,6 @@
 // Transactions: several reads and writes that are executed together or not at all, and can depend on conditions.
 //
-//   {"op":"txn","if":[{"key":K,"version":N}…],"then":[{"op":"put","key":K,"value":V}…],"else":[…]}
+//   {"if":[{"key":K,"version":N}…],"then":[{"op":"put","key":K,"value":V}…],"else":[…]}
 //
 // If every key in `if` has the given version (0: no such key), the steps in `then` are executed, otherwise those in
 // `else`. A step sees the changes of earlier steps. If one step fails, no step has any effect.
@@ -12,7 +12,6 @@
 #include <string_view>
 #include <vector>
 
-#include "absl/status/statusor.h"
 #include "server/kv/store/lease.h"
 
 namespace raftly {
@@ -31,20 +30,21 @@ struct Transaction {
     bool operator==(const Check&) const = default;
   };
   struct Step {
-    enum class Op { kGet, kPut, kDelete, kAdd, kAppend };
+    enum class Op { kGet, kPut, kDelete, kAdd, kAppend };  // the log stores these numbers
 
     Op op = Op::kGet;
     std::string key;
-    std::string value = {};  // for kPut: the new value; for kAppend: the text to append
+    std::string value = {};  // for kPut: the new value; for kAppend: the bytes to append
     int64_t delta = 0;       // for kAdd: the number to add
     LeaseId lease = {};      // for kPut: the lease to attach the key to; 0: none
+    uint64_t ttl_ms = 0;     // for kPut, and for kAdd if it creates the key: the time to live; 0: forever
 
     bool operator==(const Step&) const = default;
   };
 
-  std::vector<Check> checks;
-  std::vector<Step> then;
-  std::vector<Step> otherwise;
+  std::vector<Check> checks = {};
+  std::vector<Step> then = {};
+  std::vector<Step> otherwise = {};
 
   bool operator==(const Transaction&) const = default;
 };
@@ -56,9 +56,9 @@ bool IsReadOnly(const Transaction& transaction);
 // Reads the fields `if`, `then` and `else`. Reports errors to the object's document: InvalidArgument with the name of
 // the invalid field, or OutOfRange if a string or list is too long.
 Transaction ReadTransaction(const JsonObject& object);
-// Parses a transaction in the log, with the errors of ReadTransaction. Ignores unknown fields.
-absl::StatusOr<Transaction> ParseTransaction(std::string_view text);
-// Encodes the transaction as a command for the log. Returns OutOfRange if it exceeds kMaxCommandBytes.
-absl::StatusOr<std::string> EncodeTransaction(const Transaction& transaction);
+// Read the optional fields "lease" and "ttl_ms" of a write, and return 0 if they are absent. A field that is 0 is an
+// error, because a variable that was never set must not create a key that stays forever.
+LeaseId ReadLease(const JsonObject& write);
+uint64_t ReadTtl(const JsonObject& write);
 
 }  // namespace raftly

@@ -19,6 +19,7 @@
 #include "server/http/engine/worker_pool.h"
 #include "server/kv/store/command.h"
 #include "tests/server/api/fixed_members.h"
+#include "tests/support/commands.h"
 #include "tests/support/manual_loop.h"
 
 namespace raftly {
@@ -273,12 +274,13 @@ TEST_F(ControlTest, HangingPeerDoesNotAffectOtherRows) {
 }
 
 TEST(LogApi, DescribesCommandsAsText) {
-  EXPECT_EQ(DescribeCommand(*EncodePut("k", "v")), "put k=v");
+  EXPECT_EQ(DescribeCommand(EncodePut("k", "v")), "put k=v");
   EXPECT_EQ(DescribeCommand(EncodeDelete("a b")), "del a b");
   EXPECT_EQ(DescribeCommand(EncodeAdd("k", -5)), "add k+=-5");
   EXPECT_EQ(DescribeCommand(""), "");
   EXPECT_EQ(DescribeCommand("\xFF"), "");
-  const std::string cut = DescribeCommand(*EncodePut("k", std::string(kMaxShownValue - 1, 'v') + "\xC3\xA9\xC3\xA9"));
+  EXPECT_EQ(DescribeCommand(EncodePut("k", "\xFF\xFE")), "put k=<2 bytes>");
+  const std::string cut = DescribeCommand(EncodePut("k", std::string(kMaxShownValue - 1, 'v') + "\xC3\xA9\xC3\xA9"));
   EXPECT_EQ(cut, "put k=" + std::string(kMaxShownValue - 1, 'v') + "…");
 }
 

@@ -222,6 +222,17 @@ TEST_F(Assessing, MemoryIsFullAtTheLimitOfAVoterThatIsDownButNotOfALearner) {
   EXPECT_EQ(health_.problems[0].action, "Delete keys, or raise `-memory-limit-mib` on node3.");
 }
 
+TEST_F(Assessing, OwnerThatRunsOutOfLeasesIsReported) {
+  ReportOf("node1").clients = {.leases = 150'000, .most_leases_of_one_owner = 80'000};
+  EXPECT_THAT(Assess(), IsEmpty()) << "the limit applies to each owner";
+  ReportOf("node1").clients.most_leases_of_one_owner = 80'001;
+  ASSERT_THAT(Assess(), ElementsAre("too_many_leases:"));
+  EXPECT_EQ(health_.severity, Severity::kWarning);
+  ReportOf("node1").clients.most_leases_of_one_owner = 100'000;
+  Assess();
+  EXPECT_EQ(health_.severity, Severity::kCritical);
+}
+
 TEST_F(Assessing, RejectedWriteMeansFullMemoryOnlyNearTheLimit) {
   ReportOf("node1").memory_rejects_writes = true;
   ReportOf("node1").memory = {.bytes = 600'000, .limit = 1'000'000};

@@ -20,6 +20,7 @@
 #include "server/http/response_stream.h"
 #include "server/kv/store/command.h"
 #include "tests/server/kv/fake_consensus.h"
+#include "tests/support/commands.h"
 #include "tests/support/manual_loop.h"
 
 namespace raftly {
@@ -91,9 +92,9 @@ class BackgroundWork : public Handlers {
     api_.Register(router_);
     RegisterWatchApi(router_, hub_, service_);
     RegisterLogApi(router_, [this](size_t) {
-      return std::pair(Entries{{Index{1}, Term{1}, EntryType::kNormal, Bytes(*EncodePut("k", large_))}}, NodeStatus());
+      return std::pair(Entries{{Index{1}, Term{1}, EntryType::kNormal, Bytes(EncodePut("k", large_))}}, NodeStatus());
     });
-    service_.Write(*MakePut("large", large_), service_.Now());
+    service_.Write({EncodePut("large", large_)}, service_.Now());
   }
 
   // Handles a request, which must succeed. Returns the number of background tasks that it needed.

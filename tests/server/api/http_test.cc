@@ -134,10 +134,10 @@ TEST_F(HttpTest, ValuesAboveSizeLimitGet413) {
   EXPECT_EQ(node_.HandleLocally("GET", "/keys/k").body.size(),
             (1 << 20) + std::string("{\"key\":\"k\",\"value\":\"\"}\n").size());
   EXPECT_EQ(node_.Status("PUT", "/keys/k", Value(std::string((1 << 20) + 1, 'v'))), 413);
-  // Build a value that is within the 1 MiB limit, but grows to more than 2 MiB when it is escaped as JSON.
+  // Escapes do not count towards the limit.
   std::string escaped;
-  for (int i = 0; i < 400'000; ++i) escaped += "\\u0001";
-  EXPECT_EQ(node_.Status("PUT", "/keys/k", Value(escaped)), 413);
+  for (int i = 0; i < 1 << 20; ++i) escaped += "\\u0001";
+  EXPECT_EQ(node_.Status("PUT", "/keys/k", Value(escaped)), 200);
   const auto huge = node_.HandleLocally("PUT", "/keys/k", Value(std::string(9 << 20, 'v')));
   EXPECT_EQ(huge.status, 413);
   EXPECT_THAT(huge.body, HasSubstr("error"));

@@ -13,10 +13,12 @@
 #include "server/api/kv/kv_api.h"
 #include "server/kv/kv_service.h"
 #include "tests/server/kv/fake_consensus.h"
+#include "tests/support/commands.h"
 
 namespace raftly {
 namespace {
 
+using ::testing::AllOf;
 using ::testing::HasSubstr;
 
 class KvConditions : public ::testing::Test {
@@ -64,8 +66,8 @@ TEST_F(KvConditions, RetryWhoseValueWasDroppedReportsOutcomeAndVersion) {
   const auto write = [this](const KvWrite& command) {
     service_.Write(command, service_.Now() + std::chrono::minutes(1));
   };
-  write(*MakePut("large", std::string(kMaxValueBytes, 'v')));
-  for (int i = 0; i < 70; ++i) write(WithIdempotencyKey(*MakeAppend("large", ""), std::to_string(i)));
+  write({EncodePut("large", std::string(kMaxValueBytes, 'v'))});
+  for (int i = 0; i < 70; ++i) write({WithIdempotencyKey(EncodeAppend("large", ""), std::to_string(i))});
   EXPECT_THAT(send_all(), ::testing::ElementsAre(R"({"version":1,"value_dropped":true})",
                                                  R"({"succeeded":true,"index":2,"results":[],"value_dropped":true})",
                                                  R"({"succeeded":false,"index":3,"results":[],"value_dropped":true})"));
@@ -183,6 +185,20 @@ TEST_F(KvConditions, WriteWithInputThatWouldBeIgnoredGets400AndIsNotProposed) {
   } requests[] = {{"PUT", "/keys/k", R"({"value":"v","lease_id":7})", R"(nearest valid field is \"lease\")"},
                   {"PUT", "/keys/k", R"({"value":"v","lease":null})", R"(\"lease\" must be an integer)"},
                   {"PUT", "/keys/k?cas=0", R"({"value":"v"})", R"(parameter \"cas\")"},
+                  {"PUT", "/keys/k?rwa", "v", R"(nearest valid parameter is \"raw\")"},
+                  {"PUT", "/keys/k?raw&ttl=1000", "v", R"(nearest valid parameter is \"ttl_ms\")"},
+                  {"PUT", "/keys/k?raw=false", "v", "raw: want"},
+                  {"PUT", "/keys/k?ttl_ms=1000", R"({"value":"v"})", "only together with ?raw"},
+                  {"PUT", "/keys/k?raw&ttl_ms=", "v", "ttl_ms: want"},
+                  {"PUT", "/keys/k?raw&ttl_ms=999", "v", "from 1000 to"},
+                  {"PUT", "/keys/k?raw&lease=0", "v", "lease: want"},
+                  {"PUT", "/keys/k", R"({"value":"v","ttl_ms":0})", "from 1000 to"},
+                  {"PUT", "/keys/k", R"({"value":"v","ttl_ms":1000,"lease":1})", "but not both"},
+                  {"PUT", "/keys/k", R"({"value":"v","value_base64":"dg=="})", "must not be used together"},
+                  {"PUT", "/keys/k", R"({"value_base64":"!"})", "not valid Base64"},
+                  {"POST", "/keys/k?raw", R"({"append":"v"})", R"(parameter \"raw\")"},
+                  {"POST", "/keys/k", R"({"append":"v","ttl_ms":1000})", "only a put and an add"},
+                  {"POST", "/api/txn", R"({"then":[{"op":"delete","key":"k","ttl_ms":1000}]})", "then[0].ttl_ms"},
                   {"DELETE", "/keys/k?%FF", "", R"(parameter \"%FF\")"},
                   {"DELETE", "/keys/k", R"({"version":7})", R"(\"version\" is not expected)"},
                   {"DELETE", "/keys/k", "version=7", "invalid JSON"},
@@ -200,10 +216,73 @@ TEST_F(KvConditions, WriteWithInputThatWouldBeIgnoredGets400AndIsNotProposed) {
   EXPECT_EQ(Status("DELETE", "/keys/k?", "{}"), 200);
 }
 
-TEST_F(KvConditions, CommandsOfOtherNodesMayHaveUnknownFields) {
-  const char* command = R"({"op":"txn","new":1,"then":[{"op":"put","key":"k","value":"v","new":null}]})";
-  store_.Apply({Index{1}, Term{1}, EntryType::kNormal, Bytes(std::string(command))});
-  EXPECT_EQ(store_.size(), 1u);
+TEST_F(KvConditions, RepeatedParameterGets400) {
+  for (const char* target : {"/keys?prefix=a&prefix=b", "/keys?prefix=a&%70refix=a", "/keys/k?raw&raw", "/keys?x&x"}) {
+    const HttpResponse response = HandleLocally("GET", target);
+    EXPECT_EQ(response.status, 400) << target;
+    EXPECT_THAT(response.body, HasSubstr("is repeated"));
+  }
+  EXPECT_EQ(Status("PUT", "/keys/k?raw&ttl_ms=1000&ttl_ms=2000", "v"), 400);
+  EXPECT_EQ(Status("GET", "/keys?&prefix=a&&after=a&"), 200) << "empty items are no parameters";
+}
+
+TEST_F(KvConditions, BareValuesComeBackExactlyAndCannotRunAsPages) {
+  const struct {
+    std::string value;
+    const char* type;
+  } values[] = {{"", "text/plain; charset=utf-8"},
+                {R"({"value":"without a final newline"})", "text/plain; charset=utf-8"},
+                {"<script>alert(1)</script>\n", "text/plain; charset=utf-8"},
+                {std::string(kMaxValueBytes, '\xFF'), "application/octet-stream"}};
+  for (const auto& [value, type] : values) {
+    const HttpResponse put = HandleLocally("PUT", "/keys/k?raw", value, {{"Content-Type", "text/html"}});
+    const HttpResponse get = HandleLocally("GET", "/keys/k?raw");
+    EXPECT_TRUE(get.body == value);
+    EXPECT_EQ(get.content_type, type);
+    EXPECT_EQ(ETag(get), ETag(put));
+    EXPECT_EQ(FindHeader(get.headers, "X-Content-Type-Options"), "nosniff");
+    EXPECT_EQ(FindHeader(get.headers, "Content-Security-Policy"), "sandbox");
+  }
+  EXPECT_EQ(HandleLocally("GET", "/keys/k?raw=json").content_type, "application/json; charset=utf-8");
+  EXPECT_EQ(Status("GET", "/keys/k?raw=html"), 400);
+  EXPECT_EQ(Status("GET", "/keys/k?raw=true&consistency=stale", "", {{"If-None-Match", R"("4")"}}), 304);
+  EXPECT_EQ(Status("GET", "/keys/absent?raw"), 404);
+  EXPECT_EQ(Status("PUT", "/keys/k?raw", "v", {{"If-None-Match", "*"}}), 412);
+  EXPECT_EQ(Status("PUT", "/keys/k?raw", std::string(kMaxValueBytes + 1, 'v')), 413);
+}
+
+TEST_F(KvConditions, BareBodyWithoutRawGetsAnErrorThatNamesBothForms) {
+  for (const char* body : {"pool:\n  size: 4\n", R"({"pool":4})", "[1]", "\xFF", ""})
+    EXPECT_THAT(HandleLocally("PUT", "/keys/k", body).body, AllOf(HasSubstr(R"({\"value\":)"), HasSubstr("?raw")))
+        << body;
+}
+
+TEST_F(KvConditions, RetryMayUseAnotherFormOfTheRequest) {
+  const HttpHeaders once = {{"Idempotency-Key", "once"}};
+  const std::string first = HandleLocally("PUT", "/keys/k?raw&ttl_ms=5000", "v", once).body;
+  EXPECT_EQ(HandleLocally("PUT", "/keys/k", R"({"ttl_ms":5000,"value":"v"})", once).body, first);
+  EXPECT_EQ(HandleLocally("PUT", "/keys/k", R"({"value_base64":"dg==","ttl_ms":5000})", once).body, first);
+  EXPECT_EQ(Status("PUT", "/keys/k?raw", "v", once), 422);
+}
+
+TEST_F(KvConditions, ValueIsInBase64ExactlyWhileItIsNotUtf8) {
+  HandleLocally("PUT", "/keys/k?raw", "\xC3");
+  EXPECT_EQ(HandleLocally("GET", "/keys/k").body, R"({"key":"k","value_base64":"ww=="})");
+  EXPECT_THAT(HandleLocally("GET", "/keys").body, HasSubstr(R"({"key":"k","value_base64":"ww==","version":1})"));
+  EXPECT_EQ(HandleLocally("POST", "/keys/k", R"({"append_base64":"qQ=="})").body, R"({"value":"é","version":2})");
+  EXPECT_THAT(HandleLocally("POST", "/api/txn", R"({"then":[{"op":"append","key":"k","value_base64":"/w=="}]})").body,
+              HasSubstr(R"("value_base64":"w6n/")"));
+  EXPECT_EQ(HandleLocally("POST", "/keys/k", R"({"append":""})").body, R"({"value_base64":"w6n/","version":4})");
+}
+
+TEST_F(KvConditions, ReadShowsTheTimeThatAKeyHasLeft) {
+  HandleLocally("PUT", "/keys/put", R"({"value":"v","ttl_ms":5000})");
+  HandleLocally("POST", "/keys/add", R"({"add":1,"ttl_ms":6000})");
+  HandleLocally("POST", "/api/txn", R"({"then":[{"op":"add","key":"step","by":1,"ttl_ms":7000}]})");
+  service_.Write({EncodeClock(0, 1000)}, service_.Now() + std::chrono::minutes(1));
+  EXPECT_EQ(HandleLocally("GET", "/keys/put").body, R"({"key":"put","value":"v","remaining_ms":4000})");
+  EXPECT_EQ(HandleLocally("GET", "/keys/add").body, R"({"key":"add","value":"1","remaining_ms":5000})");
+  EXPECT_EQ(HandleLocally("GET", "/keys/step").body, R"({"key":"step","value":"1","remaining_ms":6000})");
 }
 
 TEST_F(KvConditions, StaleReadWithLargeBodyDoesNotAskTheLeader) {
@@ -249,7 +328,7 @@ TEST_F(KvConditions, PagesAreLimitedByTheirEncodedSize) {
   const std::string value = std::string(750'000, 'x') + std::string(20'000, '\x01');  // 870 kB as JSON
   uint64_t index = 0;
   for (const char* key : {"a", "b", "c", "d", "e", "f", "g"}) {
-    store_.Apply({Index{++index}, Term{1}, EntryType::kNormal, Bytes(*EncodePut(key, value))});
+    store_.Apply({Index{++index}, Term{1}, EntryType::kNormal, Bytes(EncodePut(key, value))});
   }
   const std::string first = HandleLocally("GET", "/keys").body;
   EXPECT_LE(first.size(), size_t{4} << 20);
@@ -393,7 +472,7 @@ TEST_F(KvConditions, LateRetryGets410WithTheCurrentIndex) {
   const std::string key = std::string(64, 'k') + "@index=1";
   EXPECT_EQ(FindHeader(add(key).headers, "Raftly-Index"), "2");
   for (uint64_t now_ms = 0; now_ms < 2; ++now_ms) {
-    service_.Write({EncodeClock({now_ms, 1, {.ttl_ms = 1}})}, service_.Now() + std::chrono::minutes(1));
+    service_.Write({EncodeClock(now_ms, 1, {.ttl_ms = 1})}, service_.Now() + std::chrono::minutes(1));
   }
   const HttpResponse late = add(key);
   EXPECT_EQ(late.status, 410);

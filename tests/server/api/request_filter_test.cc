@@ -65,10 +65,13 @@ TEST_F(RequestFilterTest, OtherSitesMayLinkToPagesButNotToApi) {
       EXPECT_EQ(HandleLocally(front, "GET", path, {{"Sec-Fetch-Site", site}}).status, 403) << site << path;
     }
     EXPECT_EQ(HandleLocally(front, "GET", "/", {{"Sec-Fetch-Site", site}}).status, 200) << site;
-    EXPECT_EQ(Status({"app.example"}, "GET", {{"Sec-Fetch-Site", site}, {"Origin", "https://app.example"}}), 200);
+    EXPECT_EQ(Status({"app.example"}, "GET", {{"Sec-Fetch-Site", site}, {"Origin", "https://app.example"}}), 403);
   }
   for (const char* site : {"same-origin", "none"})
     EXPECT_EQ(Status({}, "GET", {{"Sec-Fetch-Site", site}}), 200) << site;
+  EXPECT_EQ(Status({"proxy.example"}, "PUT", {{"Sec-Fetch-Site", "same-origin"}, {"Origin", "https://proxy.example"}}),
+            200)
+      << "the dashboard behind a proxy that rewrites Host";
 }
 
 // DNS rebinding: evil.example resolves to this node, so for the browser a page from evil.example:8001 and this node

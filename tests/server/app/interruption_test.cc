@@ -26,6 +26,7 @@
 #include "server/kv/store/kv_store.h"
 #include "tests/library/journal.h"
 #include "tests/node/scripted_node.h"
+#include "tests/support/commands.h"
 #include "tests/support/disk_counter.h"
 #include "tests/support/faulty_files.h"
 
@@ -60,7 +61,7 @@ struct SmallNode {
     Run();
     return result;
   }
-  bool Put(const std::string& key) { return Execute(*EncodePut(key, "value")).has_value(); }
+  bool Put(const std::string& key) { return Execute(EncodePut(key, "value")).has_value(); }
   void TakeSnapshot() {
     node.TakeSnapshot([](const absl::StatusOr<SnapshotInfo>&) {});
     Run();
@@ -103,7 +104,7 @@ class Interruption : public ::testing::Test {
   }
 
   static Entry PutAt(uint64_t index, const std::string& key) {
-    return {Index{index}, Term{1}, EntryType::kNormal, Bytes(*EncodePut(key, "value"))};
+    return {Index{index}, Term{1}, EntryType::kNormal, Bytes(EncodePut(key, "value"))};
   }
   // Returns the bytes of a snapshot at index 5 that contains `key`. Its cluster members are a, b and c.
   static std::string Snapshot(const std::string& key = "in snapshot") {
@@ -193,7 +194,7 @@ class OfflineInterruption : public Interruption,
 
   // Returns a command that adds one item to the state. Its client has first sent it after the index `after`.
   std::string Command(const std::string& name, uint64_t after) const {
-    if (!kind_) return WithIdempotencyKey(*EncodePut(name, "value"), name, Index{after});
+    if (!kind_) return WithIdempotencyKey(EncodePut(name, "value"), name, Index{after});
     return EncodeEnvelope({name, MakeRequestId(Index{after}, name), /*remembered_requests=*/100});
   }
   Entry CommandAt(uint64_t index) const {

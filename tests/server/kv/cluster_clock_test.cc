@@ -9,6 +9,7 @@
 
 #include "raft/state/errors.h"
 #include "tests/server/kv/test_store.h"
+#include "tests/support/commands.h"
 #include "tests/support/manual_loop.h"
 
 namespace raftly {
@@ -54,6 +55,24 @@ class ReplicatedClock : public ::testing::Test {
   const LeaseId lease_ = store_.Grant(100'000);
   ClockNode node_{store_};
 };
+
+TEST_F(ReplicatedClock, KeyThatIsWrittenAfterAnIdlePeriodGetsItsWholeTimeToLive) {
+  store_.Run(WithIdempotencyKey(EncodeRevoke(lease_), "keeps the idle clock running"));
+  node_.loop.Advance(20s + 999ms);
+  store_.Run(WithTtl(EncodePut("k", "v"), 3000));
+  node_.loop.Advance(3s);
+  EXPECT_TRUE(store_.Find("k"));
+  node_.loop.Advance(1s);
+  EXPECT_FALSE(store_.Find("k"));
+}
+
+TEST_F(ReplicatedClock, TicksFasterWhileKeysAreOverdue) {
+  for (int i = 0; i < 30'001; ++i) store_.Run(WithTtl(EncodePut(std::to_string(i), "v"), 1000));
+  node_.loop.Advance(2s + 300ms);
+  EXPECT_EQ(store_.size(), 0u);
+  node_.loop.Advance(999ms);
+  EXPECT_EQ(now_ms(), 2300u);
+}
 
 TEST_F(ReplicatedClock, TicksOnlyAsOftenAsExpiryRequires) {
   node_.loop.Advance(3s);
@@ -132,10 +151,10 @@ TEST_F(ReplicatedClock, LeaseThatOvertakesATickGetsItsFullTime) {
 }
 
 TEST_F(ReplicatedClock, TickCountsOnceAndIsLimited) {
-  store_.Run(EncodeClock({0, 1000}));
-  store_.Run(EncodeClock({0, 2000}));
+  store_.Run(EncodeClock(0, 1000));
+  store_.Run(EncodeClock(0, 2000));
   EXPECT_EQ(now_ms(), 1000u);
-  store_.Run(EncodeClock({1000, 3'600'000}));
+  store_.Run(EncodeClock(1000, 3'600'000));
   EXPECT_EQ(now_ms(), 1000 + kMaxTickMs);
 }
 

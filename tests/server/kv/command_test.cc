@@ -9,70 +9,104 @@
 #include <string_view>
 #include <vector>
 
+#include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
 #include "server/kv/store/kv_store.h"
+#include "tests/support/commands.h"
 
 namespace raftly {
 namespace {
 
-Command Decoded(std::string_view data) { return DecodeCommand(data); }
+using Op = Command::Op;
+using Step = Transaction::Step;
 
-TEST(Command, PutAndDeleteAreEncodedAsJson) {
-  EXPECT_EQ(*EncodePut("k", "v"), R"({"op":"put","key":"k","value":"v"})");
-  EXPECT_EQ(EncodeDelete("k"), R"({"op":"delete","key":"k"})");
+std::string FromHex(const std::string& hex) { return absl::HexStringToBytes(absl::StrReplaceAll(hex, {{" ", ""}})); }
+
+// The examples of docs/formats.md. Logs of users contain these bytes.
+TEST(Command, EncodingMatchesTheDocumentation) {
+  EXPECT_EQ(EncodePut("hello", "world", 17),
+            FromHex("01 00000001 01  02 00000005 68656c6c6f  03 00000005 776f726c64  07 00000005 00000001 11"));
+  EXPECT_EQ(EncodeTransaction(R"({"if":[{"key":"n","version":0}],"then":[{"op":"add","key":"n","by":3}]})"),
+            FromHex("01 00000001 05  09 0000000a 00000006 02 00000001 6e"
+                    "0a 00000016 00000012 01 00000001 03  02 00000001 6e  04 00000001 03"));
 }
 
-TEST(Command, ConditionsAddAndAppendAreEncodedAndDecoded) {
-  EXPECT_EQ(*EncodePut("k", "v", 7), R"({"op":"put","key":"k","value":"v","if_version":7})");
-  EXPECT_EQ(*EncodeAppend("k", "v"), R"({"op":"append","key":"k","value":"v"})");
-  EXPECT_EQ(EncodeAdd("k", -3, 0), R"({"op":"add","key":"k","by":-3,"if_version":0})");
-  EXPECT_EQ(EncodeDelete("k", 9), R"({"op":"delete","key":"k","if_version":9})");
-  EXPECT_EQ(Decoded(*EncodePut("k", "v", 7)), (Command{Command::Op::kPut, "k", "v", 0, 7}));
-  EXPECT_EQ(Decoded(*EncodeAppend("k", "v")), (Command{Command::Op::kAppend, "k", "v"}));
-  EXPECT_EQ(Decoded(EncodeAdd("k", -3, 0)), (Command{Command::Op::kAdd, "k", "", -3, 0}));
-  EXPECT_EQ(Decoded(EncodeDelete("k", UINT64_MAX)), (Command{Command::Op::kDelete, "k", "", 0, UINT64_MAX}));
-}
-
-TEST(Command, InvalidConditionOrAmountMakesCommandANoOp) {
-  for (const char* version : {"-1", "1.5", "\"7\"", "[7]", "18446744073709551616"}) {
-    EXPECT_EQ(Decoded(absl::StrCat(R"({"op":"put","key":"k","value":"v","if_version":)", version, "}")).op,
-              Command::Op::kNoOp)
-        << version;
-  }
-  for (const char* by : {"1.5", "\"7\"", "9223372036854775808", "null"}) {
-    EXPECT_EQ(Decoded(absl::StrCat(R"({"op":"add","key":"k","by":)", by, "}")).op, Command::Op::kNoOp) << by;
-  }
-  EXPECT_EQ(Decoded(R"({"op":"put","key":"k","value":"v","by":"somebody"})").op, Command::Op::kPut)
-      << "a put ignores the field of another command";
-}
-
-TEST(Command, ValidKeysAndValuesRoundTrip) {
+TEST(Command, EveryFieldSurvivesTheEncoding) {
+  std::string bytes;
+  for (int byte = 0; byte < 256; ++byte) bytes += static_cast<char>(byte);
   const std::string key("a\0b\n\"\\/\xF0\x9F\x98\x80 \x1F\x7F", 14);
-  const auto encoded = EncodePut(key, key + key);
-  ASSERT_TRUE(encoded.ok());
-  EXPECT_EQ(Decoded(*encoded), (Command{Command::Op::kPut, key, key + key}));
-  EXPECT_EQ(Decoded(EncodeDelete(key)), (Command{Command::Op::kDelete, key, ""}));
+  Condition lists;
+  lists.one_of = {0, 256, UINT64_MAX};
+  lists.none_of = {1, 0};
+  Condition never;
+  never.one_of.emplace();
+  const Transaction transaction{.checks = {{key, 0}, {"b", 7}},
+                                .then = {{Step::Op::kGet, key}, {Step::Op::kPut, "b", bytes, 0, {9}}},
+                                .otherwise = {{.op = Step::Op::kAdd, .key = "c", .delta = -1, .ttl_ms = 1000}}};
+  for (const Command& command : std::vector<Command>{
+           {.op = Op::kPut, .key = key, .value = bytes, .if_version = lists, .lease = {7}, .owner = {UINT64_MAX}},
+           {.op = Op::kPut, .key = "k", .if_version = never, .ttl_ms = kMaxTtlMs},
+           {.op = Op::kAdd, .key = "k", .delta = INT64_MIN, .if_version = 0},
+           {.op = Op::kAppend, .key = "k", .value = std::string(kMaxValueBytes, '\0')},
+           {.op = Op::kTransaction, .transaction = transaction},
+           {.op = Op::kClock, .tick = {0, 2, {.keys = 0, .ttl_ms = 4}}},
+           {.op = Op::kClock, .tick = {1, 2, {}}},
+           {.op = Op::kGrant, .ttl_ms = kMinTtlMs}}) {
+    EXPECT_EQ(DecodeCommand(EncodeCommand(command)), command);
+  }
 }
 
-TEST(Command, UnknownFieldsAndMissingValueAreAccepted) {
-  const Command put{Command::Op::kPut, "k", ""};
-  EXPECT_EQ(Decoded(R"({"op":"put","key":"k"})"), put);
-  EXPECT_EQ(Decoded(R"({"op":"put","key":"k","value":null})"), put);
-  EXPECT_EQ(Decoded(R"( {"id":7,"more":{"value":["x"]},"value":"","key":"k","op":"put"} )"), put);
-  EXPECT_EQ(Decoded(R"({"op":"put","key":"\u003ck\u003e"})").key, "<k>");
+TEST(Command, FingerprintIdentifiesTheWriteButNotItsIndex) {
+  const auto fingerprint = [](const std::string& command, std::optional<Index> index = {}) {
+    const Command decoded = DecodeCommand(WithIdempotencyKey(command, "once", index));
+    EXPECT_EQ(decoded.idempotency_index, index);
+    return decoded.fingerprint;
+  };
+  const std::string put = EncodePut("k", "v");
+  EXPECT_EQ(DecodeCommand(put).fingerprint, 0u) << "a write without an idempotency key is not hashed";
+  EXPECT_EQ(fingerprint(put), fingerprint(put, Index{0}));
+  EXPECT_EQ(fingerprint(put), fingerprint(put, Index{7}));
+  for (const std::string& other : {EncodePut("k", "w"), EncodePut("kv", ""), EncodeAppend("k", "v"),
+                                   EncodePut("k", "v", 0), WithLease(put, {1}), WithTtl(put, 1000)}) {
+    EXPECT_NE(fingerprint(other), fingerprint(put));
+  }
+}
+
+TEST(Command, UnknownFieldsAreSkipped) {
+  EXPECT_EQ(DecodeCommand(FromHex("ff 00000002 0102") + EncodePut("k", "v")), (Command{Op::kPut, "k", "v"}));
+  const Command transaction =
+      DecodeCommand(FromHex("01 00000001 05  0a 0000000f 0000000b 02 00000001 6e  ff 00000000"));
+  EXPECT_EQ(transaction.transaction.then, (std::vector<Step>{{Step::Op::kGet, "n"}}));
 }
 
 TEST(Command, InvalidCommandIsANoOp) {
-  for (const char* data : {"", "x", "{", "[]", "\"put\"", R"({"op":"put")", R"({"op":"swap","key":"k"})",
-                           R"({"op":"put","key":1})", R"({"op":"put","key":"k","value":5})",
-                           R"({"op":["put"],"key":"k"})", "{\"op\":\"put\",\"key\":\"\xFF\"}", R"({"op":"put"} x)"}) {
-    EXPECT_EQ(Decoded(data).op, Command::Op::kNoOp) << data;
+  const std::string put = EncodePut("k", "v");
+  const auto transaction = [](const Step& step, size_t count = 1) {
+    return EncodeCommand({.op = Op::kTransaction, .transaction = {.otherwise = std::vector(count, step)}});
+  };
+  for (const std::string& data : {std::string(),
+                                  std::string("x"),
+                                  put + '\x03',
+                                  put.substr(0, put.size() - 1),
+                                  put + FromHex("01 00000001 0a"),
+                                  put + FromHex("01 00000002 0101"),
+                                  put + FromHex("11 00000009 010203040506070809"),
+                                  put + FromHex("07 00000004 00000001"),
+                                  EncodePut("", "v"),
+                                  EncodePut("\xFF", "v"),
+                                  EncodePut("k", std::string(kMaxValueBytes + 1, 'v')),
+                                  WithTtl(put, kMinTtlMs - 1),
+                                  WithTtl(put, kMaxTtlMs + 1),
+                                  WithTtl(WithLease(put, {1}), 1000),
+                                  WithTtl(EncodeAppend("k", "v"), 1000),
+                                  WithLease(EncodeAdd("k", 1), {1}),
+                                  EncodeGrant(0),
+                                  transaction({Step::Op::kGet, "\xFF"}),
+                                  transaction({static_cast<Step::Op>(5), "k"}),
+                                  transaction({Step::Op::kGet, "k"}, kMaxSteps + 1)}) {
+    EXPECT_EQ(DecodeCommand(data), Command()) << absl::BytesToHexString(data.substr(0, 60));
   }
-}
-
-TEST(Command, EncodingAbove2MiBIsRejected) {
-  EXPECT_TRUE(EncodePut("k", std::string(kMaxValueBytes, 'x')).ok());
-  EXPECT_TRUE(absl::IsOutOfRange(EncodePut("k", std::string(kMaxValueBytes, '\x01')).status()));
 }
 
 TEST(Limits, KeyAndValueLengthsAreLimited) {
@@ -89,8 +123,8 @@ Entry At(uint64_t index, std::string data) {
   return {Index{index}, Term{1}, EntryType::kNormal, Bytes(std::move(data))};
 }
 
-// The encoder scans strings eight bytes at a time, so test each special character at every offset.
-TEST(Command, SpecialCharactersAreEscapedAtEveryPosition) {
+// The JSON writer scans strings in blocks, so test each special character at every offset.
+TEST(JsonValue, SpecialCharactersAreEscapedAtEveryPosition) {
   const std::map<std::string, std::string> as_json = {
       {"\x01", "\\u0001"}, {"\x1f", "\\u001f"}, {"\n", "\\n"},  {" ", " "},       {"!", "!"},           {"\"", "\\\""},
       {"#", "#"},          {"[", "["},          {"\\", "\\\\"}, {"\x7f", "\x7f"}, {"\u00e9", "\u00e9"},
@@ -99,9 +133,10 @@ TEST(Command, SpecialCharactersAreEscapedAtEveryPosition) {
     for (size_t before = 0; before <= 17; ++before) {
       const std::string left(before, 'v');
       const std::string right(17 - before, 'v');
-      const std::string encoded = *EncodePut("k", absl::StrCat(left, character, right));
-      EXPECT_EQ(encoded, absl::StrCat(R"({"op":"put","key":"k","value":")", left, escaped, right, R"("})"));
-      EXPECT_EQ(DecodeCommand(encoded).value, absl::StrCat(left, character, right));
+      std::string json = "{";
+      AppendBytesField(json, "value", absl::StrCat(left, character, right));
+      EXPECT_EQ(json += '}', absl::StrCat(R"({"value":")", left, escaped, right, R"("})"));
+      EXPECT_EQ(GetBytes(JsonDocument(json).object(), "value"), absl::StrCat(left, character, right));
     }
   }
 }
@@ -109,9 +144,9 @@ TEST(Command, SpecialCharactersAreEscapedAtEveryPosition) {
 TEST(KvStore, AppliesInOrder) {
   KvStore store;
   store.Apply(At(1, ""));
-  store.Apply(At(2, *EncodePut("a", "1")));
-  store.Apply(At(3, *EncodePut("a", "2")));
-  store.Apply(At(4, *EncodePut("b", "")));
+  store.Apply(At(2, EncodePut("a", "1")));
+  store.Apply(At(3, EncodePut("a", "2")));
+  store.Apply(At(4, EncodePut("b", "")));
   EXPECT_EQ(store.Get("a")->view(), "2");
   EXPECT_EQ(store.Get("b")->view(), "");
   store.Apply(At(5, EncodeDelete("a")));
@@ -123,15 +158,15 @@ TEST(KvStore, AppliesInOrder) {
 
 TEST(KvStore, EqualStatesHaveEqualHashes) {
   KvStore one;
-  one.Apply(At(1, *EncodePut("a", "1")));
-  one.Apply(At(2, *EncodePut("b", "2")));
+  one.Apply(At(1, EncodePut("a", "1")));
+  one.Apply(At(2, EncodePut("b", "2")));
   KvStore other;
-  other.Apply(At(1, *EncodePut("b", "0")));
-  other.Apply(At(2, *EncodePut("b", "2")));
+  other.Apply(At(1, EncodePut("b", "0")));
+  other.Apply(At(2, EncodePut("b", "2")));
   EXPECT_NE(one.digest().hash, other.digest().hash);
-  other.Apply(At(3, *EncodePut("a", "1")));
+  other.Apply(At(3, EncodePut("a", "1")));
   EXPECT_NE(one.digest().hash, other.digest().hash) << "the versions differ";
-  one.Apply(At(3, *EncodePut("a", "1")));
+  one.Apply(At(3, EncodePut("a", "1")));
   EXPECT_EQ(one.digest().hash, other.digest().hash);
 }
 

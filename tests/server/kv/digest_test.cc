@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "tests/server/kv/test_store.h"
+#include "tests/support/commands.h"
 
 namespace raftly {
 namespace {
@@ -25,11 +26,11 @@ std::string RandomCommand(std::mt19937_64& random, const KvStore& store) {
                                              EncodeGrant(3000),
                                              EncodeKeepAlive(lease),
                                              EncodeRevoke(lease),
-                                             WithLease(*EncodePut(key, "1"), lease),
-                                             *EncodePut(key, "2"),
+                                             WithLease(EncodePut(key, "1"), lease),
+                                             EncodePut(key, "2"),
                                              EncodeAdd(key, 1),
                                              EncodeDelete(key),
-                                             EncodeClock({store.stats().clock_ms, 700, {.ttl_ms = 2000}})};
+                                             EncodeClock(store.stats().clock_ms, 700, {.ttl_ms = 2000})};
   const std::string& command = commands[random() % commands.size()];
   return random() % 2 == 0 ? command : WithIdempotencyKey(command, std::to_string(random() % 100));
 }
@@ -57,8 +58,8 @@ TEST(KvDigest, CoversVersionsRecordsLeasesAndTheClock) {
   TestStore store;
   std::set<uint64_t> digests = {store.digest().hash};
   for (const std::string& command :
-       {EncodeGrant(1000), *EncodePut("k", "v"), *EncodePut("k", "v"), WithIdempotencyKey(EncodeDelete("none"), "a"),
-        EncodeClock({0, 1}), EncodeClock({1, 1}), EncodeKeepAlive({1}), EncodeRevoke({1})}) {
+       {EncodeGrant(1000), EncodePut("k", "v"), EncodePut("k", "v"), WithIdempotencyKey(EncodeDelete("none"), "a"),
+        EncodeClock(0, 1), EncodeClock(1, 1), EncodeKeepAlive({1}), EncodeRevoke({1})}) {
     store.Run(command);
     EXPECT_TRUE(digests.insert(store.digest().hash).second) << command;
   }
@@ -66,10 +67,10 @@ TEST(KvDigest, CoversVersionsRecordsLeasesAndTheClock) {
 
 TEST(KvDigest, FlippedBitIsNoticedEvenAfterAnAppendCopiedIt) {
   TestStore store;
-  store.Run(*EncodePut("k", "value"));
+  store.Run(EncodePut("k", "value"));
   const_cast<char&>(store.Get("k")->view().front()) ^= 1;
   EXPECT_NE(Recomputed(store.Serialize()), store.digest().hash);
-  store.Run(*EncodeAppend("k", "s"));
+  store.Run(EncodeAppend("k", "s"));
   EXPECT_NE(Recomputed(store.Serialize()), store.digest().hash);
 }
 
@@ -78,7 +79,7 @@ TEST(KvStoredBytes, IncludeLeasesAndRecordsUntilTheyExpire) {
   store.Pass(1);
   const uint64_t empty = store.stats().stored_bytes;
   for (const std::string& command :
-       {EncodeGrant(1000), WithLease(*EncodePut("k", "1"), {2}), WithIdempotencyKey(EncodeAdd("k", 1), "a")}) {
+       {EncodeGrant(1000), WithLease(EncodePut("k", "1"), {2}), WithIdempotencyKey(EncodeAdd("k", 1), "a")}) {
     const uint64_t before = store.stats().stored_bytes;
     store.Run(command);
     EXPECT_GT(store.stats().stored_bytes, before + 100) << command;

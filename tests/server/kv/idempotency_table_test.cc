@@ -7,6 +7,7 @@
 
 #include "absl/strings/escaping.h"
 #include "tests/server/kv/test_store.h"
+#include "tests/support/commands.h"
 
 namespace raftly {
 namespace {
@@ -21,8 +22,8 @@ class Idempotency : public ::testing::Test {
   void PassTimeToLive() { store_.Pass(kMaxTickMs + IdempotencyLimits().ttl_ms); }
   // Applies 70 transactions that each return a value of 1 MiB.
   void ReturnLargeValues(const std::string& more_steps) {
-    store_.Run(*EncodePut("large", std::string(kMaxValueBytes, 'v')));
-    const std::string command = R"({"op":"txn","then":[{"op":"get","key":"large"})" + more_steps + "]}";
+    store_.Run(EncodePut("large", std::string(kMaxValueBytes, 'v')));
+    const std::string command = EncodeTransaction(R"({"then":[{"op":"get","key":"large"})" + more_steps + "]}");
     for (int i = 0; i < 70; ++i) store_.Run(WithIdempotencyKey(command, std::to_string(i)));
   }
 
@@ -31,10 +32,10 @@ class Idempotency : public ::testing::Test {
 
 TEST_F(Idempotency, StateMatchesTheExampleInTheDocumentation) {
   for (int i = 0; i < 4; ++i) store_.Run("");
-  store_.Run(WithIdempotencyKey(*EncodePut("hello", "world"), "once"));
+  store_.Run(WithIdempotencyKey(EncodePut("hello", "world"), "once"));
   EXPECT_EQ(absl::BytesToHexString(store_.Serialize()),
-            "0000001f030000000568656c6c6f00000000000000050000000000000000776f726c64"
-            "0000002b040000000000000005200651a8b2d5912f692db89468a7d47de61258910a02ed9000000000000000050000");
+            "00000027030000000568656c6c6f000000000000000500000000000000000000000000000000776f726c64"
+            "0000002b040000000000000005200651a8b2d5912f692db89468a7d47d89a15d4df54784a400000000000000050000");
 }
 
 TEST_F(Idempotency, ReadOnlyTransactionsAreNotStored) {
@@ -45,8 +46,8 @@ TEST_F(Idempotency, ReadOnlyTransactionsAreNotStored) {
 }
 
 TEST_F(Idempotency, LargeResponsesPushOutValuesButNotOutcomes) {
-  const std::string put = WithIdempotencyKey(*EncodePut("k", "v"), "put");
-  const std::string rejected = WithIdempotencyKey(*EncodePut("k", "v", 0), "rejected");
+  const std::string put = WithIdempotencyKey(EncodePut("k", "v"), "put");
+  const std::string rejected = WithIdempotencyKey(EncodePut("k", "v", 0), "rejected");
   Add("payment");
   const WriteOutcome put_outcome = store_.Run(put);
   const WriteOutcome rejection = store_.Run(rejected);
@@ -150,16 +151,16 @@ TEST_F(Idempotency, IndexThatTheLogHadNotReachedIsRefused) {
 }
 
 TEST_F(Idempotency, LateTransactionsAndLeaseCommandsAreRefusedUnlessSafeToRepeat) {
-  const LeaseId lease = store_.Grant(kMaxLeaseTtlMs);
+  const LeaseId lease = store_.Grant(kMaxTtlMs);
   Add("old");
   PassTimeToLive();
   const auto late = [this](const std::string& command) {
     return store_.Run(WithIdempotencyKey(command, "late", Index{1})).kind;
   };
-  EXPECT_EQ(late(R"({"op":"txn","then":[{"op":"delete","key":"n"}]})"), WriteOutcome::Kind::kTooLate);
+  EXPECT_EQ(late(EncodeTransaction(R"({"then":[{"op":"delete","key":"n"}]})")), WriteOutcome::Kind::kTooLate);
   EXPECT_EQ(late(EncodeGrant(1000)), WriteOutcome::Kind::kTooLate);
   EXPECT_EQ(late(EncodeRevoke(lease)), WriteOutcome::Kind::kTooLate);
-  EXPECT_EQ(late(R"({"op":"txn","then":[{"op":"get","key":"n"}]})"), WriteOutcome::Kind::kDone);
+  EXPECT_EQ(late(EncodeTransaction(R"({"then":[{"op":"get","key":"n"}]})")), WriteOutcome::Kind::kDone);
   EXPECT_EQ(late(EncodeKeepAlive(lease)), WriteOutcome::Kind::kDone);
 }
 

@@ -9,11 +9,15 @@
 
 #include "server/kv/store/command.h"
 #include "tests/server/kv/fake_consensus.h"
+#include "tests/support/commands.h"
 
 namespace raftly {
 namespace {
 
 using Code = KvResult::Code;
+using Op = Command::Op;
+
+const KvWrite kWrite{EncodePut("k", "v")};
 using namespace std::chrono_literals;
 
 class KvServiceTest : public ::testing::Test {
@@ -29,15 +33,15 @@ class KvServiceTest : public ::testing::Test {
 
 TEST_F(KvServiceTest, LeaderServesReadsAndWrites) {
   Elect(leaders_, "node1");
-  EXPECT_EQ(service_.Write(*MakePut("k", "v"), Later()).code, Code::kOk);
+  EXPECT_EQ(service_.Write(kWrite, Later()).code, Code::kOk);
   EXPECT_EQ(service_.Get("k", Later()).value.view(), "v");
-  EXPECT_EQ(service_.Write(*MakeDelete("k"), Later()).code, Code::kOk);
+  EXPECT_EQ(service_.Write(*MakeWrite({Op::kDelete, "k"}), Later()).code, Code::kOk);
   EXPECT_EQ(service_.Get("k", Later()).code, Code::kNotFound);
 }
 
 TEST_F(KvServiceTest, ACorruptStoreServesNoStaleReadsUntilItHasLoadedASnapshot) {
   Elect(leaders_, "node1");
-  ASSERT_EQ(service_.Write(*MakePut("k", "v"), Later()).code, Code::kOk);
+  ASSERT_EQ(service_.Write(kWrite, Later()).code, Code::kOk);
   const_cast<char&>(store_.Get("k")->view().front()) ^= 1;
   const auto exporter = store_.Save();
   std::string bytes;
@@ -50,7 +54,7 @@ TEST_F(KvServiceTest, ACorruptStoreServesNoStaleReadsUntilItHasLoadedASnapshot) 
 
 TEST_F(KvServiceTest, ACorruptStateThatWasReplacedIsNotReportedAgain) {
   Elect(leaders_, "node1");
-  ASSERT_EQ(service_.Write(*MakePut("k", "v"), Later()).code, Code::kOk);
+  ASSERT_EQ(service_.Write(kWrite, Later()).code, Code::kOk);
   const_cast<char&>(store_.Get("k")->view().front()) ^= 1;
   const auto exporter = store_.Save();
   ASSERT_TRUE(store_.Load(store_.format().version, Index{9})->Finish().ok());
@@ -61,7 +65,7 @@ TEST_F(KvServiceTest, ACorruptStateThatWasReplacedIsNotReportedAgain) {
 
 TEST_F(KvServiceTest, WriteThatNeedsAMissingFeatureIsUnsupported) {
   Elect(leaders_, "node1");
-  KvWrite write = *MakePut("k", "v");
+  KvWrite write = kWrite;
   write.features = 1;
   EXPECT_EQ(service_.Write(write, Later()).code, Code::kUnsupported);
   std::optional<KvResult> tried;
@@ -72,7 +76,7 @@ TEST_F(KvServiceTest, WriteThatNeedsAMissingFeatureIsUnsupported) {
 TEST_F(KvServiceTest, FollowerForwardsWritesToTheLeader) {
   Elect(leaders_, "node2");
   consensus_.Follow("node2");
-  const KvResult written = service_.Write(*MakePut("k", "v"), Later());
+  const KvResult written = service_.Write(kWrite, Later());
   EXPECT_EQ(written.code, Code::kOk);
   EXPECT_EQ(written.leader, "node2") << "node2 has committed and applied the write";
   const KvResult read = service_.Get("k", Later());
@@ -82,12 +86,12 @@ TEST_F(KvServiceTest, FollowerForwardsWritesToTheLeader) {
 
 TEST_F(KvServiceTest, WriteWaitsForALeader) {
   std::thread election([&] { Elect(leaders_, "node1"); });
-  EXPECT_EQ(service_.Write(*MakePut("k", "v"), Later()).code, Code::kOk);
+  EXPECT_EQ(service_.Write(kWrite, Later()).code, Code::kOk);
   election.join();
 }
 
 TEST_F(KvServiceTest, RequestsAreUnavailableIfNoLeaderIsElectedInTime) {
-  EXPECT_EQ(service_.Write(*MakePut("k", "v"), Soon()).code, Code::kUnavailable);
+  EXPECT_EQ(service_.Write(kWrite, Soon()).code, Code::kUnavailable);
   EXPECT_EQ(service_.Get("k", Soon()).code, Code::kUnavailable);
 }
 
@@ -95,7 +99,7 @@ TEST_F(KvServiceTest, WriteThatWasNotAppliedIsRetried) {
   Elect(leaders_, "node1");
   consensus_.Reject(NotLeaderError(""));
   consensus_.Reject(OverwrittenError({Term{1}, Index{1}}, Term{2}));
-  EXPECT_EQ(service_.Write(*MakePut("k", "v"), Later()).code, Code::kOk);
+  EXPECT_EQ(service_.Write(kWrite, Later()).code, Code::kOk);
   EXPECT_EQ(consensus_.calls(), 3);
 }
 
@@ -103,7 +107,7 @@ TEST_F(KvServiceTest, WriteWithUnknownOutcomeIsNotRetried) {
   Elect(leaders_, "node1");
   for (const auto& status : {TimedOutError(), StoppingError()}) {
     consensus_.Reject(status);
-    EXPECT_EQ(service_.Write(*MakePut("k", "v"), Later()).code, Code::kUnknown);
+    EXPECT_EQ(service_.Write(kWrite, Later()).code, Code::kUnknown);
   }
   EXPECT_EQ(consensus_.calls(), 2);
 }
@@ -117,40 +121,42 @@ TEST_F(KvServiceTest, TimedOutReadIsUnavailableNotUnknown) {
 TEST_F(KvServiceTest, FullDiskAndFullQueueHaveDifferentCodes) {
   Elect(leaders_, "node1");
   consensus_.Reject(DiskFullError());
-  EXPECT_EQ(service_.Write(*MakePut("k", "v"), Later()).code, Code::kDiskFull);
+  EXPECT_EQ(service_.Write(kWrite, Later()).code, Code::kDiskFull);
   consensus_.Reject(QueueFullError());
-  EXPECT_EQ(service_.Write(*MakePut("k", "v"), Later()).code, Code::kUnavailable);
+  EXPECT_EQ(service_.Write(kWrite, Later()).code, Code::kUnavailable);
 }
 
 TEST_F(KvServiceTest, WriteWithoutLeaderAndDiskSpaceReportsFullDisk) {
   NodeStatus status;
   status.has_space = false;
   consensus_.SetStatus(status);
-  EXPECT_EQ(service_.Write(*MakePut("k", "v"), Soon()).code, Code::kDiskFull);
+  EXPECT_EQ(service_.Write(kWrite, Soon()).code, Code::kDiskFull);
   EXPECT_EQ(service_.Get("k", Soon()).code, Code::kUnavailable);
 }
 
 TEST_F(KvServiceTest, StaleReadUsesOnlyLocalState) {
-  store_.Apply({Index{1}, Term{1}, EntryType::kNormal, Bytes(*EncodePut("k", "old"))});
+  store_.Apply({Index{1}, Term{1}, EntryType::kNormal, Bytes(EncodePut("k", "old"))});
   EXPECT_EQ(service_.GetStale("k").value.view(), "old");
   EXPECT_EQ(service_.GetStale("other").code, Code::kNotFound);
   EXPECT_EQ(consensus_.calls(), 0);
 }
 
 TEST_F(KvServiceTest, InvalidAndTooLongArgumentsAreRejected) {
-  EXPECT_TRUE(absl::IsInvalidArgument(MakePut("", "v").status()));
-  EXPECT_TRUE(absl::IsInvalidArgument(MakePut("\xFF", "v").status()));
-  EXPECT_TRUE(absl::IsInvalidArgument(MakeAdd("", 1).status()));
+  EXPECT_TRUE(absl::IsInvalidArgument(MakeWrite({Op::kPut, "", "v"}).status()));
+  EXPECT_TRUE(absl::IsInvalidArgument(MakeWrite({Op::kPut, "\xFF", "v"}).status()));
+  EXPECT_TRUE(absl::IsInvalidArgument(MakeWrite({Op::kAdd, ""}).status()));
   EXPECT_EQ(service_.Get(std::string(1025, 'k'), Later()).code, Code::kTooLong);
-  EXPECT_TRUE(absl::IsOutOfRange(MakePut("k", std::string(kMaxValueBytes + 1, 'v')).status()));
-  EXPECT_TRUE(absl::IsOutOfRange(MakePut("k", std::string(kMaxValueBytes, '\x01')).status()));
-  EXPECT_TRUE(absl::IsOutOfRange(MakeAppend("k", std::string(kMaxValueBytes, '\x01')).status()));
-  EXPECT_TRUE(absl::IsOutOfRange(MakeDelete(std::string(1025, 'k')).status()));
+  EXPECT_TRUE(absl::IsOutOfRange(MakeWrite({Op::kPut, "k", std::string(kMaxValueBytes + 1, 'v')}).status()));
+  const Transaction::Step large{Transaction::Step::Op::kPut, "k", std::string(kMaxValueBytes, '\x01')};
+  EXPECT_TRUE(MakeWrite({.op = Op::kTransaction, .transaction = {.then = {large}}}).ok());
+  EXPECT_TRUE(
+      absl::IsOutOfRange(MakeWrite({.op = Op::kTransaction, .transaction = {.then = {large, large}}}).status()));
+  EXPECT_TRUE(absl::IsOutOfRange(MakeWrite({Op::kDelete, std::string(1025, 'k')}).status()));
 }
 
 TEST_F(KvServiceTest, StopEndsWaitingForALeader) {
   std::thread stop([&] { service_.Stop(); });
-  EXPECT_EQ(service_.Write(*MakePut("k", "v"), Later()).code, Code::kUnavailable);
+  EXPECT_EQ(service_.Write(kWrite, Later()).code, Code::kUnavailable);
   stop.join();
 }
 

@@ -11,6 +11,7 @@
 #include "absl/strings/escaping.h"
 #include "server/kv/store/kv_state.h"
 #include "server/kv/store/outcome.h"
+#include "tests/support/commands.h"
 
 namespace raftly {
 namespace {
@@ -19,7 +20,7 @@ using ::testing::HasSubstr;
 
 class Store {
  public:
-  void Put(const std::string& key, const std::string& value) { Apply(*EncodePut(key, value)); }
+  void Put(const std::string& key, const std::string& value) { Apply(EncodePut(key, value)); }
   void Delete(const std::string& key) { Apply(EncodeDelete(key)); }
   void Apply(const std::string& command) {
     store.Apply({Index{++applied}, Term{1}, EntryType::kNormal, Bytes(command)});
@@ -63,11 +64,11 @@ class Conditional : public ::testing::Test {
 using Kind = WriteOutcome::Kind;
 
 TEST_F(Conditional, WriteTakesEffectOnlyAtTheGivenVersion) {
-  EXPECT_EQ(Apply(*EncodePut("k", "a", 5)), (WriteOutcome{Kind::kPreconditionFailed, Index{0}}))
+  EXPECT_EQ(Apply(EncodePut("k", "a", 5)), (WriteOutcome{Kind::kPreconditionFailed, Index{0}}))
       << "the key does not exist";
-  EXPECT_EQ(Apply(*EncodePut("k", "b", 0)), (WriteOutcome{Kind::kDone, Index{2}}));
-  EXPECT_EQ(Apply(*EncodePut("k", "c", 0)), (WriteOutcome{Kind::kPreconditionFailed, Index{2}}));
-  EXPECT_EQ(Apply(*EncodePut("k", "d", 2)), (WriteOutcome{Kind::kDone, Index{4}}));
+  EXPECT_EQ(Apply(EncodePut("k", "b", 0)), (WriteOutcome{Kind::kDone, Index{2}}));
+  EXPECT_EQ(Apply(EncodePut("k", "c", 0)), (WriteOutcome{Kind::kPreconditionFailed, Index{2}}));
+  EXPECT_EQ(Apply(EncodePut("k", "d", 2)), (WriteOutcome{Kind::kDone, Index{4}}));
   EXPECT_EQ(Apply(EncodeDelete("k", 2)), (WriteOutcome{Kind::kPreconditionFailed, Index{4}}));
   EXPECT_EQ(Value(), "d");
   EXPECT_EQ(store_.Find("k")->version, Index{4}) << "a rejected write does not change the version";
@@ -78,23 +79,23 @@ TEST_F(Conditional, WriteTakesEffectOnlyAtTheGivenVersion) {
 TEST_F(Conditional, AddReturnsTheSumOrNotNumber) {
   EXPECT_EQ(Apply(EncodeAdd("k", 5)), (WriteOutcome{Kind::kDone, Index{1}, "5"})) << "a missing key counts as 0";
   EXPECT_EQ(Apply(EncodeAdd("k", -7)), (WriteOutcome{Kind::kDone, Index{2}, "-2"}));
-  Apply(*EncodePut("k", "9223372036854775807"));
+  Apply(EncodePut("k", "9223372036854775807"));
   EXPECT_EQ(Apply(EncodeAdd("k", 1)), (WriteOutcome{Kind::kNotNumber, Index{3}})) << "the sum would overflow";
   EXPECT_EQ(Apply(EncodeAdd("k", -1)).value, "9223372036854775806");
   for (const char* word : {"", "five", "5 ", "5.0", "0x5"}) {
-    Apply(*EncodePut("k", word));
+    Apply(EncodePut("k", word));
     EXPECT_EQ(Apply(EncodeAdd("k", 1)).kind, Kind::kNotNumber) << word;
     EXPECT_EQ(Value(), word);
   }
 }
 
 TEST_F(Conditional, AppendAddsToTheEndOfTheValue) {
-  EXPECT_EQ(Apply(*EncodeAppend("k", "a")), (WriteOutcome{Kind::kDone, Index{1}, "a"}));
-  EXPECT_EQ(Apply(*EncodeAppend("k", "b:c", 1)), (WriteOutcome{Kind::kDone, Index{2}, "ab:c"}));
-  EXPECT_EQ(Apply(*EncodeAppend("k", "d", 1)), (WriteOutcome{Kind::kPreconditionFailed, Index{2}}));
-  Apply(*EncodePut("k", std::string(kMaxValueBytes - 1, 'x')));
-  EXPECT_EQ(Apply(*EncodeAppend("k", "y")).kind, Kind::kDone);
-  EXPECT_EQ(Apply(*EncodeAppend("k", "y")), (WriteOutcome{Kind::kTooLong, Index{5}}));
+  EXPECT_EQ(Apply(EncodeAppend("k", "a")), (WriteOutcome{Kind::kDone, Index{1}, "a"}));
+  EXPECT_EQ(Apply(EncodeAppend("k", "b:c", 1)), (WriteOutcome{Kind::kDone, Index{2}, "ab:c"}));
+  EXPECT_EQ(Apply(EncodeAppend("k", "d", 1)), (WriteOutcome{Kind::kPreconditionFailed, Index{2}}));
+  Apply(EncodePut("k", std::string(kMaxValueBytes - 1, 'x')));
+  EXPECT_EQ(Apply(EncodeAppend("k", "y")).kind, Kind::kDone);
+  EXPECT_EQ(Apply(EncodeAppend("k", "y")), (WriteOutcome{Kind::kTooLong, Index{5}}));
 }
 
 TEST(Outcome, MalformedOutcomeIsRejected) {
@@ -134,8 +135,8 @@ TEST(KvState, ContainsOrderedPairsWithVersions) {
   one.Put("a", "1");
   one.Put("b", "3");
   EXPECT_EQ(absl::BytesToHexString(ReadAll(*one.store.Save())),
-            "000000170300000001610000000000000002000000000000000031"
-            "000000170300000001620000000000000003000000000000000033");
+            "0000001f03000000016100000000000000020000000000000000000000000000000031"
+            "0000001f03000000016200000000000000030000000000000000000000000000000033");
 }
 
 TEST(KvState, LoadedStoreEqualsTheSavedOne) {

@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "tests/server/kv/test_store.h"
+#include "tests/support/commands.h"
 
 namespace raftly {
 namespace {
@@ -34,7 +35,7 @@ TEST(Lease, ExpiresOneTimeToLiveAfterTheTickThatFollowsTheLastKeepAlive) {
 }
 
 TEST(Lease, WatchersSeeAllItsKeysDeletedByOneEntry) {
-  for (const std::string& end : {EncodeRevoke({1}), EncodeClock({1, 1000})}) {
+  for (const std::string& end : {EncodeRevoke({1}), EncodeClock(1, 1000)}) {
     TestStore store;
     const LeaseId lease = store.Grant(1000);
     store.Attach("b", lease);
@@ -53,12 +54,12 @@ TEST(Lease, PutAndDeleteDetachAKeyButAddAndAppendDoNot) {
   TestStore store;
   const LeaseId lease = store.Grant(1000), other = store.Grant(1000);
   for (const char* key : {"put", "moved", "deleted", "add", "append"}) store.Attach(key, lease);
-  store.Run(*EncodePut("put", "2"));
+  store.Run(EncodePut("put", "2"));
   store.Attach("moved", other);
   store.Run(EncodeDelete("deleted"));
   store.Run(EncodeAdd("deleted", 1));
   store.Run(EncodeAdd("add", 1));
-  store.Run(R"({"op":"txn","then":[{"op":"append","key":"append","value":"x"}]})");
+  store.Run(EncodeTransaction(R"({"then":[{"op":"append","key":"append","value":"x"}]})"));
   EXPECT_THAT(store.FindLease(lease, {})->keys, ElementsAre("add", "append"));
   store.Run(EncodeRevoke(lease));
   EXPECT_EQ(store.size(), 3u);
@@ -66,8 +67,8 @@ TEST(Lease, PutAndDeleteDetachAKeyButAddAndAppendDoNot) {
 
 TEST(Lease, TransactionWithAMissingLeaseChangesNothing) {
   TestStore store;
-  const char* command =
-      R"({"op":"txn","then":[{"op":"add","key":"a","by":1},{"op":"put","key":"b","value":"","lease":9}]})";
+  const std::string command =
+      EncodeTransaction(R"({"then":[{"op":"add","key":"a","by":1},{"op":"put","key":"b","value":"","lease":9}]})");
   EXPECT_EQ(store.Run(command).kind, Kind::kNoSuchLease);
   EXPECT_EQ(store.size(), 0u);
 }
@@ -76,7 +77,7 @@ TEST(Lease, AnotherOwnerCanChangeAKeyWithoutDetachingIt) {
   TestStore store;
   const LeaseId lease = store.Grant(1000, LeaseOwner{7});
   store.Attach("attached", lease, LeaseOwner{7});
-  store.Run(*EncodePut("other", "1"));
+  store.Run(EncodePut("other", "1"));
   EXPECT_EQ(store.Attach("attached", lease), Kind::kDone);
   EXPECT_EQ(store.Attach("other", lease), Kind::kNoSuchLease);
   EXPECT_THAT(store.FindLease(lease, {})->keys, ElementsAre("attached"));

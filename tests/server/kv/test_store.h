@@ -9,6 +9,7 @@
 
 #include "server/kv/store/kv_state.h"
 #include "server/kv/store/kv_store.h"
+#include "tests/support/commands.h"
 
 namespace raftly {
 
@@ -20,13 +21,13 @@ class TestStore : public KvStore {
   }
   // Advances the store's clock by `ms`, by applying as few clock commands as possible.
   void Pass(uint64_t ms, IdempotencyLimits limits = {}) {
-    for (; ms > 0; ms -= std::min(ms, kMaxTickMs)) Run(EncodeClock({stats().clock_ms, ms, limits}));
+    for (; ms > 0; ms -= std::min(ms, kMaxTickMs)) Run(EncodeClock(stats().clock_ms, ms, limits));
   }
   LeaseId Grant(uint64_t ttl_ms, LeaseOwner owner = {}) {
     return {Run(WithOwner(EncodeGrant(ttl_ms), owner)).version.value};
   }
   WriteOutcome::Kind Attach(const std::string& key, LeaseId lease, LeaseOwner owner = {}) {
-    return Run(WithOwner(WithLease(*EncodePut(key, "1"), lease), owner)).kind;
+    return Run(WithOwner(WithLease(EncodePut(key, "1"), lease), owner)).kind;
   }
   std::string Serialize() {
     std::string state;

@@ -14,6 +14,7 @@
 #include "server/kv/watch_hub.h"
 #include "server/kv/watch_monitor.h"
 #include "tests/server/kv/fake_consensus.h"
+#include "tests/support/commands.h"
 #include "tests/support/manual_loop.h"
 
 namespace raftly {
@@ -64,8 +65,8 @@ class WatchTest : public ::testing::Test {
   void Apply(const std::string& command) {
     store_.Apply({Index{++applied_}, Term{1}, EntryType::kNormal, Bytes(command)});
   }
-  void Put(const std::string& key, const std::string& value = "v") { Apply(*EncodePut(key, value)); }
-  void Transact(const std::string& then) { Apply(*EncodeTransaction(*ParseTransaction("{\"then\":[" + then + "]}"))); }
+  void Put(const std::string& key, const std::string& value = "v") { Apply(EncodePut(key, value)); }
+  void Transact(const std::string& then) { Apply(EncodeTransaction("{\"then\":[" + then + "]}")); }
   void Pass(Duration time = seconds(60)) { loop_.Advance(time); }
   void LoadElsewhere(uint64_t index) {
     ASSERT_TRUE(store_.Load(2, Index{index})->Finish().ok());
@@ -120,7 +121,7 @@ TEST_F(WatchTest, CommandsWithoutEffectAreNotReported) {
   const auto client = Watch("");
   Apply(EncodeDelete("absent"));
   Put("k");
-  Apply(*EncodePut("k", "w", Condition(17)));
+  Apply(EncodePut("k", "w", Condition(17)));
   Transact(R"({"op":"delete","key":"absent"},{"op":"get","key":"k"})");
   Pass();
   EXPECT_EQ(client->Read(), PutText(2, "k"));
@@ -238,7 +239,7 @@ TEST_F(WatchTest, RoundsAreLessFrequentWithManyWatchers) {
   crowd.reserve(1000);
   for (int i = 0; i < 1000; ++i) crowd.push_back(Watch("k"));
   for (int ms = 0; ms < 1000; ++ms) {
-    Apply(EncodeClock({static_cast<uint64_t>(ms), 1}));
+    Apply(EncodeClock(static_cast<uint64_t>(ms), 1));
     if (ms % 5 == 0) Put("k");
     Pass(milliseconds(1));
     crowd[0]->Read();

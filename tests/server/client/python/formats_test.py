@@ -15,6 +15,7 @@ import raftly
 PAGE = (ROOT / "docs/formats.md").read_text()
 READER = re.search(r"^```python\n(.*?)^```", PAGE, re.S | re.M)[1]
 LARGE = "ä" * 300_000  # two such values fill a log segment, and a block of a snapshot
+CLOCK = 6
 
 
 def read(directory):
@@ -34,9 +35,11 @@ class FormatsTest(unittest.TestCase):
         client.put("large2", LARGE)
         client.add("counter", 42)
         cls.version = client.put("colour", "blue", lease=cls.lease, idempotency_key="once")
+        step = {"op": "add", "key": "debt", "by": -1, "ttl_ms": 3_600_000}
+        cls.transaction = client.transact({"colour": cls.version}, then=[step]).index
 
         def clock_has_advanced():
-            return any('"op":"clock"' in one.get("command", "") and one["index"] > cls.version
+            return any(one.get("command", {}).get("op") == CLOCK and one["index"] > cls.version
                        for one in read(cls.directory)[1])
 
         assert eventually(clock_has_advanced)
@@ -74,7 +77,10 @@ class FormatsTest(unittest.TestCase):
         self.assert_found(type="value", value="42")
         self.assert_found(type="end")
         commands = {one["index"]: one["command"] for one in self.found if one["type"] == "entry"}
-        self.assertEqual(json.loads(commands[self.version])["value"], "blue")
+        self.assertLessEqual({"key": "colour", "value": "blue", "lease": self.lease}.items(), commands[self.version].items())
+        self.assertEqual(commands[self.transaction]["if"], [{"key": "colour", "version": self.version}])
+        self.assertEqual(commands[self.transaction]["then"], [{"op": 3, "key": "debt", "by": -1, "ttl": 3_600_000}])
+        self.assertTrue(any(one.get("key") == "debt" and one["expires"] > 3_600_000 for one in self.found))
 
     def test_the_reader_reports_a_flipped_bit_in_every_file(self):
         for name in {one["file"] for one in self.found}:
