@@ -15,6 +15,7 @@ Usage: bench/measure.sh PART [ARGUMENT...]
   failover [TIMES]          time from kill -9 of the leader to the next write
   rolling [ROUNDS]          longest wait of a client in a rolling restart
   keys [COUNT...]           memory, restart and snapshots, by number of keys
+  expiry [KEYS]             how late locks expire among many overdue keys
   sqlite [MIB]              disk, restart and memory with a large database
   slow-links [ROW...]       replication over slow and long links
   soak [MINUTES]            kill nodes under writes, and look for lost writes
@@ -32,6 +33,7 @@ case ${1:-} in
   failover) script=failover.sh programs=() ;;
   rolling) script=rolling.sh programs=(raftly-load) ;;
   keys) script=keys.py programs=(raftly-load) ;;
+  expiry) script=expiry.py programs=(raftly-client) ;;
   sqlite) script=sqlite.py programs=(sql-node) ;;
   slow-links) script=slow_links.py programs=(raftly-load raftly-link) ;;
   soak) script=soak.sh programs=(raftly-soak) ;;

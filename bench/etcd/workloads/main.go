@@ -25,6 +25,7 @@ type job struct {
 	Callers       int
 	Bytes, Keys   int
 	NoIdempotency bool    // Raftly's writes have no Idempotency-Key
+	Bare          bool    // Raftly gets and returns values as bare bodies, not in JSON
 	Watchers      int     // each of them watches every prefix
 	Prefixes      int     // only the operation "watch" writes to them
 	Writers       int     // further callers that write other keys as fast as they can
@@ -98,7 +99,7 @@ func newCluster(j job) *cluster {
 func (c *cluster) connect(node int, ownConnection bool) session {
 	address := c.Nodes[node%len(c.Nodes)]
 	if !c.Etcd {
-		return &raftly{address: address, tls: c.tls, idempotent: !c.NoIdempotency, escapeHTML: c.Text == "escapes"}
+		return &raftly{address: address, tls: c.tls, bare: c.Bare, idempotent: !c.NoIdempotency, escapeHTML: c.Text == "escapes"}
 	}
 	if ownConnection {
 		return dialEtcd(address, c.tls)

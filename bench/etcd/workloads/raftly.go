@@ -20,6 +20,7 @@ type raftly struct {
 	address                string
 	tls                    *tls.Config
 	idempotent, escapeHTML bool
+	bare                   bool   // put and get use ?raw
 	index                  string // the end of the next Idempotency-Key, as Raftly's own clients send it
 	conn                   net.Conn
 	reader                 *bufio.Reader
@@ -40,9 +41,13 @@ func (r *raftly) send(method, path string, body any) (response *http.Response, e
 	r.buffer.Reset()
 	fmt.Fprintf(&r.buffer, "%s %s HTTP/1.1\r\nHost: %s\r\n", method, path, r.address)
 	if body != nil {
-		encoder := json.NewEncoder(&r.body)
-		encoder.SetEscapeHTML(r.escapeHTML)
-		check(encoder.Encode(body))
+		if value, isBare := body.(string); isBare {
+			r.body.WriteString(value)
+		} else {
+			encoder := json.NewEncoder(&r.body)
+			encoder.SetEscapeHTML(r.escapeHTML)
+			check(encoder.Encode(body))
+		}
 		if r.idempotent {
 			fmt.Fprintf(&r.buffer, "Idempotency-Key: %016x%016x%s\r\n", rand.Uint64(), rand.Uint64(), r.index)
 		}
@@ -79,6 +84,10 @@ func (r *raftly) call(method, path string, body, result any) error {
 	if _, err := r.buffer.ReadFrom(response.Body); err != nil {
 		return err
 	}
+	if value, isBare := result.(*string); isBare {
+		*value = r.buffer.String()
+		return nil
+	}
 	return json.Unmarshal(r.buffer.Bytes(), result)
 }
 
@@ -99,12 +108,19 @@ func (r *raftly) status() (bool, uint64, error) {
 }
 
 func (r *raftly) put(key, value string) error {
+	if r.bare {
+		return r.call("PUT", "/keys/"+key+"?raw", value, &item{})
+	}
 	return r.call("PUT", "/keys/"+key, item{Value: value}, &item{})
 }
 
 func (r *raftly) get(key string) (int, error) {
 	var found item
-	err := r.call("GET", "/keys/"+key, nil, &found)
+	path, result := "/keys/"+key, any(&found)
+	if r.bare {
+		path, result = path+"?raw", &found.Value
+	}
+	err := r.call("GET", path, nil, result)
 	return len(found.Value), err
 }
 
