@@ -619,7 +619,6 @@ paths:
             application/json:
               schema:
                 type: object
-                additionalProperties: false
                 required: [node, links]
                 properties:
                   node: { $ref: '#/components/schemas/NodeId' }
@@ -777,7 +776,6 @@ paths:
             application/json:
               schema:
                 type: object
-                additionalProperties: false
                 required: [leader_id, took_ms]
                 properties:
                   leader_id: { type: string }
@@ -1191,7 +1189,6 @@ paths:
             application/json:
               schema:
                 type: object
-                additionalProperties: false
                 required: [removed, node]
                 properties:
                   removed: { type: string }
@@ -1238,7 +1235,6 @@ paths:
             application/json:
               schema:
                 type: object
-                additionalProperties: false
                 required: [installed, node]
                 properties:
                   installed: { type: array, items: { type: string } }
@@ -1263,7 +1259,6 @@ paths:
             application/json:
               schema:
                 type: object
-                additionalProperties: false
                 required: [healed]
                 properties:
                   healed: { $ref: '#/components/schemas/NodeId' }
@@ -1420,7 +1415,6 @@ paths:
             application/json:
               schema:
                 type: object
-                additionalProperties: false
                 required: [healed]
                 properties:
                   healed:
@@ -1768,7 +1762,6 @@ components:
         application/json:
           schema:
             type: object
-            additionalProperties: false
             required: [status]
             properties:
               status: { const: ok }
@@ -1811,7 +1804,6 @@ components:
               name: { type: string, description: name of the token; empty without a token }
               roles: { type: array, items: { type: string, enum: [read, write, operate, chaos] } }
               encrypted: { type: boolean, description: whether the request used TLS }
-            additionalProperties: false
     Unauthorized:
       description: The token is missing or unknown
       headers:
@@ -1884,7 +1876,6 @@ components:
         longer stored
     Error:
       type: object
-      additionalProperties: false
       required: [error]
       properties:
         error: { type: string, minLength: 1 }
@@ -1905,7 +1896,6 @@ components:
       description: Milliseconds since 1970
     KeyValue:
       type: object
-      additionalProperties: false
       required: [key, value]
       properties:
         key: { type: string }
@@ -1921,7 +1911,6 @@ components:
         version: { type: integer, format: int64, description: index of the log entry }
     Status:
       type: object
-      additionalProperties: false
       required: [id, state, term, leader_id, commit_index, last_applied, first_index, snapshot_index, log_bytes, oldest_change]
       properties:
         id: { $ref: '#/components/schemas/NodeId' }
@@ -1968,7 +1957,6 @@ components:
       description: snapshots that this leader is sending to peers; absent if there are none
       items:
         type: object
-        additionalProperties: false
         required: [to, percent]
         properties:
           to: { $ref: '#/components/schemas/NodeId' }
@@ -1980,7 +1968,6 @@ components:
             description: how much of the snapshot the peer has received
     SnapshotTaken:
       type: object
-      additionalProperties: false
       required: [node, index, bytes, took_ms]
       properties:
         node: { $ref: '#/components/schemas/NodeId' }
@@ -1989,7 +1976,6 @@ components:
         took_ms: { $ref: '#/components/schemas/Count' }
     NodeSummary:
       type: object
-      additionalProperties: false
       required:
         [id, state, term, leader_id, commit_index, last_applied, first_index, snapshot_index, log_bytes, reachable]
       properties:
@@ -2015,7 +2001,6 @@ components:
         error: { type: string, description: 'why the node is unreachable; for a reachable node, as in `Status`' }
     Cluster:
       type: object
-      additionalProperties: false
       required: [nodes, leader_id, term, timestamp]
       properties:
         nodes:
@@ -2028,7 +2013,6 @@ components:
         timestamp: { $ref: '#/components/schemas/Timestamp' }
     Entry:
       type: object
-      additionalProperties: false
       required: [index, term, type, kind, committed, applied, data]
       properties:
         index: { type: integer, format: int64, minimum: 1 }
@@ -2048,7 +2032,6 @@ components:
             with "…"
     NodeLog:
       type: object
-      additionalProperties: false
       required: [node, last_index, commit_index, last_applied, entries]
       properties:
         node: { $ref: '#/components/schemas/NodeId' }
@@ -2061,7 +2044,6 @@ components:
         error: { type: string, description: 'why the node did not respond; only under `/api/cluster`' }
     ClusterLog:
       type: object
-      additionalProperties: false
       required: [nodes]
       properties:
         nodes:
@@ -2087,7 +2069,6 @@ components:
       description: 'id of the node''s data directory. If it is given, the node is accepted only with this directory'
     Members:
       type: object
-      additionalProperties: false
       required: [cluster_id, index, joint, members]
       properties:
         cluster_id: { type: string, description: empty until the cluster has one }
@@ -2107,7 +2088,6 @@ components:
           items: { $ref: '#/components/schemas/Member' }
     Member:
       type: object
-      additionalProperties: false
       required: [id, grpc, http, role, incarnation]
       properties:
         id: { $ref: '#/components/schemas/NodeId' }
@@ -2138,7 +2118,6 @@ components:
         error: { type: string, description: why the leader considers the node unavailable }
     NodeTimings:
       type: object
-      additionalProperties: false
       required: [node, election_timeout_ms, heartbeat_ms]
       properties:
         node: { $ref: '#/components/schemas/NodeId' }
@@ -2147,7 +2126,6 @@ components:
         error: { type: string, description: 'why the node did not respond; only under `/api/cluster`' }
     ClusterTimings:
       type: object
-      additionalProperties: false
       required: [nodes]
       properties:
         nodes:
@@ -2185,7 +2163,6 @@ components:
         params: { $ref: '#/components/schemas/RuleParams' }
     Rule:
       type: object
-      additionalProperties: false
       required: [id, action]
       properties:
         id: { type: string, minLength: 1 }
@@ -2204,7 +2181,6 @@ components:
         or the node restarts. Injecting the same fault again replaces its lifetime.
     NodeRules:
       type: object
-      additionalProperties: false
       required: [node, rules]
       properties:
         node: { $ref: '#/components/schemas/NodeId' }
@@ -2214,7 +2190,6 @@ components:
         error: { type: string, description: 'why the node did not respond; only under `/api/cluster`' }
     ClusterRules:
       type: object
-      additionalProperties: false
       required: [peers]
       properties:
         peers:
@@ -2222,7 +2197,6 @@ components:
           items: { $ref: '#/components/schemas/NodeRules' }
     Installed:
       type: object
-      additionalProperties: false
       required: [action, results]
       properties:
         action: { type: string, enum: [isolate, partition, delay, loss] }
@@ -2230,7 +2204,6 @@ components:
           type: array
           items:
             type: object
-            additionalProperties: false
             required: [node, installed]
             properties:
               node: { $ref: '#/components/schemas/NodeId' }
@@ -2238,7 +2211,6 @@ components:
               error: { type: string }
     Link:
       type: object
-      additionalProperties: false
       required: [from, to, appends, votes, losses]
       properties:
         from: { $ref: '#/components/schemas/NodeId' }
@@ -2249,7 +2221,6 @@ components:
 
     ClusterHealth:
       type: object
-      additionalProperties: false
       required: [state, summary, assessed_by, timestamp, leader_id, term, voters, voters_available, failures_tolerated,
         problems, nodes, clients, cluster_id]
       properties:
@@ -2277,7 +2248,6 @@ components:
         clients: { $ref: '#/components/schemas/ClientActivity' }
     Problem:
       type: object
-      additionalProperties: false
       required: [kind, severity, node, since, title, evidence, action, docs]
       properties:
         kind: { type: string, description: 'listed in docs/operations/monitor.md; later versions may add kinds' }
@@ -2291,7 +2261,6 @@ components:
         docs: { type: string, description: 'path of a page in the repository' }
     MemberHealth:
       type: object
-      additionalProperties: false
       required: [id, role, state, reachable, acknowledging, available, lag, version]
       properties:
         id: { $ref: '#/components/schemas/NodeId' }
@@ -2306,7 +2275,6 @@ components:
         version: { type: string, description: 'empty if unknown' }
     ClientActivity:
       type: object
-      additionalProperties: false
       required: [active, requests_last_minute, watchers, leases]
       properties:
         active: { type: boolean, description: 'whether one of the other three fields is above 0' }
@@ -2318,7 +2286,6 @@ components:
         leases: { $ref: '#/components/schemas/Count' }
     NodeReport:
       type: object
-      additionalProperties: false
       required: [node, version, term, leader_id, leaderless_ms, terms_last_minute, commit_index, lost_vote, removed,
         repairing, state_corrupt, peer_error, disk_full, disk_free_bytes, disk_size_bytes, disk_stalled_ms,
         mean_sync_ms, memory_bytes, memory_limit_bytes, snapshot_due_ms, snapshot_error, certificates, faults,
@@ -2396,7 +2363,6 @@ components:
           description: 'empty unless the node is the leader'
     CertificateReport:
       type: object
-      additionalProperties: false
       required: [flag, lifetime_ms, expires_in_ms, authority, untrusted]
       properties:
         flag: { type: string, description: 'the flag that names the file' }
@@ -2406,7 +2372,6 @@ components:
         untrusted: { type: boolean, description: 'no authority in `-tls-ca` has signed this certificate for peers' }
     PeerReport:
       type: object
-      additionalProperties: false
       required: [id, match_index, responding, silent_ms, lagging, state_differs, memory_limit_bytes, grpc, http]
       properties:
         memory_limit_bytes: { $ref: '#/components/schemas/Count' }
@@ -2420,7 +2385,6 @@ components:
         http: { type: string, description: 'the stored address' }
     NodeHistory:
       type: object
-      additionalProperties: false
       required: [node, events, samples]
       properties:
         node: { $ref: '#/components/schemas/NodeId' }
@@ -2428,7 +2392,6 @@ components:
         samples: { type: array, items: { $ref: '#/components/schemas/HistorySample' } }
     ClusterHistory:
       type: object
-      additionalProperties: false
       required: [timestamp, window_ms, sample_interval_ms, events, nodes]
       properties:
         timestamp: { $ref: '#/components/schemas/Timestamp' }
@@ -2438,7 +2401,6 @@ components:
         nodes: { type: array, items: { $ref: '#/components/schemas/NodeSamples' } }
     NodeSamples:
       type: object
-      additionalProperties: false
       required: [node, samples]
       properties:
         node: { $ref: '#/components/schemas/NodeId' }
@@ -2446,7 +2408,6 @@ components:
         error: { type: string, description: 'why the node did not respond' }
     HistoryEvent:
       type: object
-      additionalProperties: false
       required: [timestamp, type, node_id, severity, kind, text]
       properties:
         timestamp: { $ref: '#/components/schemas/Timestamp' }
@@ -2466,7 +2427,6 @@ components:
           description: 'only under `/api/cluster`'
     HistorySample:
       type: object
-      additionalProperties: false
       required: [timestamp, term, commit_index, lag, reads_per_s, writes_per_s, errors_per_s, write_ms, sync_ms]
       properties:
         timestamp: { $ref: '#/components/schemas/Timestamp' }
@@ -2492,7 +2452,6 @@ components:
         - $ref: '#/components/schemas/HealthEvent'
     StatusEvent:
       type: object
-      additionalProperties: false
       required: [type, timestamp, data]
       properties:
         type: { const: status }
@@ -2500,7 +2459,6 @@ components:
         data: { $ref: '#/components/schemas/Cluster' }
     LeaderChangeEvent:
       type: object
-      additionalProperties: false
       required: [type, timestamp, node_id, data]
       properties:
         type: { const: leader_change }
@@ -2508,28 +2466,24 @@ components:
         node_id: { type: string, minLength: 1, description: the new leader }
         data:
           type: object
-          additionalProperties: false
           required: [from, to]
           properties:
             from: { type: string, description: empty if no leader was known }
             to: { type: string, minLength: 1 }
     TermChangeEvent:
       type: object
-      additionalProperties: false
       required: [type, timestamp, data]
       properties:
         type: { const: term_change }
         timestamp: { $ref: '#/components/schemas/Timestamp' }
         data:
           type: object
-          additionalProperties: false
           required: [from, to]
           properties:
             from: { $ref: '#/components/schemas/Count' }
             to: { $ref: '#/components/schemas/Count' }
     NodeEvent:
       type: object
-      additionalProperties: false
       required: [type, timestamp, node_id, data]
       properties:
         type: { type: string, enum: [node_down, node_up] }
@@ -2537,13 +2491,11 @@ components:
         node_id: { type: string, minLength: 1 }
         data:
           type: object
-          additionalProperties: false
           required: [id]
           properties:
             id: { $ref: '#/components/schemas/NodeId' }
     ChaosEvent:
       type: object
-      additionalProperties: false
       required: [type, timestamp, data]
       properties:
         type: { const: chaos }
@@ -2551,7 +2503,6 @@ components:
         data: { $ref: '#/components/schemas/ClusterRules' }
     LogEvent:
       type: object
-      additionalProperties: false
       required: [type, timestamp, data]
       properties:
         type: { type: string, enum: [log, commands] }
@@ -2559,14 +2510,12 @@ components:
         data: { $ref: '#/components/schemas/ClusterLog' }
     LinksEvent:
       type: object
-      additionalProperties: false
       required: [type, timestamp, data]
       properties:
         type: { const: links }
         timestamp: { $ref: '#/components/schemas/Timestamp' }
         data:
           type: object
-          additionalProperties: false
           required: [links]
           properties:
             links:
@@ -2574,7 +2523,6 @@ components:
               items: { $ref: '#/components/schemas/Link' }
     MembersEvent:
       type: object
-      additionalProperties: false
       required: [type, timestamp, data]
       properties:
         type: { const: members }
@@ -2582,7 +2530,6 @@ components:
         data: { $ref: '#/components/schemas/Members' }
     HealthEvent:
       type: object
-      additionalProperties: false
       required: [type, timestamp, data]
       properties:
         type: { const: health }

@@ -194,7 +194,9 @@ std::string OpenApiSpec::CheckObject(const Json& schema, const Json& value, cons
     if (!value.contains(name)) return where + "." + TextOf(name) + " is missing";
   }
   const Json properties = schema.value("properties", Json::object());
-  const Json others = schema.value("additionalProperties", Json(true));
+  // The document lets responses have further fields, because later versions may add some. This version must describe
+  // all of its own, so a schema that lists properties counts as closed.
+  const Json others = schema.value("additionalProperties", Json(!schema.contains("properties")));
   for (const auto& [name, member] : value.items()) {
     const std::string location = absl::StrCat(where, ".", name);
     std::string wrong;
