@@ -834,9 +834,9 @@ paths:
               required: [id, grpc, http]
               properties:
                 id: { $ref: '#/components/schemas/NodeId' }
-                grpc: { $ref: '#/components/schemas/NewAddress' }
-                http: { $ref: '#/components/schemas/NewAddress' }
-                incarnation: { $ref: '#/components/schemas/NewIncarnation' }
+                grpc: { $ref: '#/components/schemas/AddressRequest' }
+                http: { $ref: '#/components/schemas/AddressRequest' }
+                incarnation: { $ref: '#/components/schemas/IncarnationRequest' }
                 learner:
                   type: boolean
                   default: false
@@ -897,7 +897,7 @@ paths:
         required: true
         content:
           application/json:
-            schema: { $ref: '#/components/schemas/NewMember' }
+            schema: { $ref: '#/components/schemas/MemberRequest' }
             example: { id: node5, grpc: 'localhost:7005', http: 'localhost:8005' }
       responses:
         '200': { $ref: '#/components/responses/MembersChanged' }
@@ -1221,7 +1221,7 @@ paths:
               properties:
                 rules:
                   type: array
-                  items: { $ref: '#/components/schemas/NewRule' }
+                  items: { $ref: '#/components/schemas/RuleRequest' }
                 for_ms: { $ref: '#/components/schemas/FaultLifetime' }
             example:
               for_ms: 600000
@@ -2049,21 +2049,21 @@ components:
         nodes:
           type: array
           items: { $ref: '#/components/schemas/NodeLog' }
-    NewMember:
+    MemberRequest:
       type: object
       additionalProperties: false
       required: [id, grpc, http]
       properties:
         id: { $ref: '#/components/schemas/NodeId' }
-        grpc: { $ref: '#/components/schemas/NewAddress' }
-        http: { $ref: '#/components/schemas/NewAddress' }
-        incarnation: { $ref: '#/components/schemas/NewIncarnation' }
-    NewAddress:
+        grpc: { $ref: '#/components/schemas/AddressRequest' }
+        http: { $ref: '#/components/schemas/AddressRequest' }
+        incarnation: { $ref: '#/components/schemas/IncarnationRequest' }
+    AddressRequest:
       type: string
       description: >-
         `host:port`; `grpc` is for peers, and `http` for clients. In `:port`, the host is the machine that sends the
         request
-    NewIncarnation:
+    IncarnationRequest:
       type: string
       pattern: '^[0-9a-f]{32}$'
       description: 'id of the node''s data directory. If it is given, the node is accepted only with this directory'
@@ -2149,7 +2149,7 @@ components:
         delay_ms: { $ref: '#/components/schemas/DelayMs' }
         jitter_ms: { $ref: '#/components/schemas/DelayMs' }
         loss_rate: { $ref: '#/components/schemas/LossRate' }
-    NewRule:
+    RuleRequest:
       type: object
       additionalProperties: false
       required: [action]

@@ -263,6 +263,11 @@ TEST(OpenApiSchemas, CheckSchemaReportsMissingWrongAndUnknownFields) {
   EXPECT_EQ(error_text(R"({"from":"a","to":"b","appends":1,"votes":0,"losses":0,"x":0})"), "$.x is not described");
 }
 
+// For each schema X, a generated Go client declares the function NewX, which would clash with a schema of that name.
+TEST(OpenApiSchemas, NoNameBeginsWithNew) {
+  for (const std::string& name : ServerApiSpec().schema_names()) EXPECT_FALSE(name.starts_with("New")) << name;
+}
+
 TEST(OpenApiPaths, SpecDescribesExactlyTheServersPaths) {
   const TemporaryDirectory directory;
   Options options;

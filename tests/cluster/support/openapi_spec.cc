@@ -122,6 +122,12 @@ std::set<std::string> OpenApiSpec::paths() const {
   return paths;
 }
 
+std::set<std::string> OpenApiSpec::schema_names() const {
+  std::set<std::string> names;
+  for (const auto& [name, schema] : document_.at("components").at("schemas").items()) names.insert(name);
+  return names;
+}
+
 std::set<std::string> OpenApiSpec::PathsOf(const std::string& route) const {
   std::set<std::string> all = paths();
   std::erase_if(all, [&](const std::string& described) { return !Matches(described, route); });

@@ -37,6 +37,7 @@ class OpenApiSpec {
 
   const std::vector<Operation>& operations() const { return operations_; }
   std::set<std::string> paths() const;
+  std::set<std::string> schema_names() const;
   // Returns the documented paths that a route of the server handles. For example, the route "/keys/" handles
   // "/keys/{key}".
   std::set<std::string> PathsOf(const std::string& route) const;
