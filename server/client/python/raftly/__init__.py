@@ -11,7 +11,7 @@
     except raftly.Conflict as conflict:
         print("another client wrote version", conflict.version)
     for change in client.watch("col"):
-        print(change.key, change.value)
+        print(change.op, change.key)
 
 The client works with any of the cluster's nodes. Every write has its own Idempotency-Key, 128 random bits. The cluster
 stores its first response to the key and repeats it. So if a request gets no response, the client sends it again to the
@@ -23,6 +23,7 @@ Threads may share a client, and a child process may use its parent's client afte
 raftly.Error.
 """
 
+import base64
 import collections
 import contextlib
 import encodings.idna  # otherwise the first connection imports it, and a fork at that moment inherits the import's lock
@@ -35,8 +36,9 @@ import ssl
 import sys
 import threading
 import time
+from dataclasses import dataclass
 from typing import (Any, Callable, Deque, Dict, Generator, Iterator, List, Mapping, NamedTuple, Optional, Sequence, Set,
-                    Tuple)
+                    Tuple, Union)
 from urllib.parse import quote, urlsplit
 
 # Timeout for one attempt at one server: the server's own deadline of five seconds, plus one second for the network.
@@ -142,43 +144,102 @@ class HeldLease(int):
             on_lost(Unavailable(f"{why}: {failure}" if failure else why))
 
 
-class VersionedValue(NamedTuple):
-    # None if a retried add or append had already succeeded, and the cluster no longer remembers the resulting value.
-    value: Optional[str]
+class _WithValue:
+    """A result that may contain a value."""
+
+    _data: Optional[bytes]
+    _WHY_NO_VALUE: str
+
+    @property
+    def has_value(self) -> bool:
+        return self._data is not None
+
+    @property
+    def data(self) -> bytes:
+        """The value as bytes. Raises Error unless `has_value` is true."""
+        if self._data is None:
+            raise Error(f"the result has no value, so check .has_value first: {self._WHY_NO_VALUE}")
+        return self._data
+
+    @property
+    def value(self) -> str:
+        """The value as text. Raises Error if it is not UTF-8, or if `has_value` is false."""
+        try:
+            return self.data.decode()
+        except UnicodeDecodeError:
+            raise Error("the value is not UTF-8 text: use .data to get its bytes") from None
+
+
+@dataclass(frozen=True)
+class VersionedValue(_WithValue):
+    """The result of get, add or append. It lacks the value only if a retried add or append had already succeeded, and
+    the cluster no longer stores the resulting value."""
+
+    _data: Optional[bytes]
     version: int  # the log index of the key's last change
 
+    _WHY_NO_VALUE = "the write was executed, but the cluster no longer stored its result when it was retried"
 
-class KeyValue(NamedTuple):
+
+@dataclass(frozen=True)
+class KeyValue(_WithValue):
     key: str
-    value: Optional[str]  # None if the keys were listed with values=False
+    _data: Optional[bytes]
     version: int
 
+    _WHY_NO_VALUE = "the keys were listed with values=False"
 
-class Page(NamedTuple):
+
+@dataclass(frozen=True)
+class Page:
     keys: List[KeyValue]  # sorted in byte order, and all read at the same moment
     next: Optional[str]  # pass it as `after` to get the next page; None on the last page
-    index: int  # type: ignore[assignment]  # log index of the state that the page was read from
+    index: int  # log index of the state that the page was read from
 
 
-class Change(NamedTuple):
+@dataclass(frozen=True)
+class Change(_WithValue):
     id: str  # identifies the change; pass it as `last_id` to resume a watch after it
     op: str  # "put" or "delete"
     key: str
-    value: Optional[str]  # None for a delete
+    _data: Optional[bytes]
     version: int
 
+    _WHY_NO_VALUE = "the change is a delete"
 
-class StepResult(NamedTuple):
+
+@dataclass(frozen=True)
+class StepResult(_WithValue):
     op: str
     key: str
-    value: Optional[str]
+    _data: Optional[bytes]
     version: int  # 0: the key does not exist
 
+    _WHY_NO_VALUE = "the step is a put, a delete, or a get of a missing key"
 
-class TransactionResult(NamedTuple):
+
+@dataclass(frozen=True)
+class TransactionResult:
     succeeded: bool  # whether all conditions held, so that the `then` steps were executed
-    index: int  # type: ignore[assignment]  # log index of the transaction: the new version of all changed keys
-    results: Optional[List[StepResult]]  # None if the transaction was retried, and its results were no longer stored
+    index: int  # log index of the transaction: the new version of all changed keys
+    _results: Optional[List[StepResult]]
+
+    @property
+    def has_results(self) -> bool:
+        """False only if the transaction was retried, and the cluster no longer stored its results."""
+        return self._results is not None
+
+    @property
+    def results(self) -> List[StepResult]:
+        """One result for each step that was executed. Raises Error unless `has_results` is true."""
+        if self._results is None:
+            raise Error("the transaction was executed, but the cluster no longer stored its results when it was "
+                        "retried, so check .has_results first")
+        return self._results
+
+
+# The body of a request: a bare value, or the fields of a JSON object.
+_Body = Union[None, bytes, Mapping[str, object]]
 
 
 class _Response(NamedTuple):
@@ -408,23 +469,24 @@ class Client:
     def get(self, key: str, stale: bool = False) -> Optional[VersionedValue]:
         """Returns the key's value, or None if the key does not exist. The read is linearizable. With `stale` it returns
         the state of the node that responds, which may be outdated."""
-        answer = self._send("GET", _target(key) + ("?consistency=stale" if stale else ""))
+        answer = self._send("GET", _target(key) + "?raw" + ("&consistency=stale" if stale else ""))
         if answer.status == 404:
             return None
-        return VersionedValue(self._json(answer)["value"], answer.version())
+        if answer.status != 200:
+            raise _error_for(answer)
+        return VersionedValue(answer.body, answer.version())
 
     @_raises_only_error()
-    def put(self, key: str, value: str, *, lease: int = 0, if_version: Optional[int] = None, if_absent: bool = False,
-            idempotency_key: str = "") -> int:
+    def put(self, key: str, value: Union[str, bytes], *, lease: int = 0, if_version: Optional[int] = None,
+            if_absent: bool = False, idempotency_key: str = "") -> int:
         """Sets the key and returns its new version. All writes have these options: `if_version` (write only if the key
         has this version; 0: only if it does not exist), `if_absent` (the same as if_version=0), and `idempotency_key`.
         Set the latter if another process may have to repeat the write, which it must do within 60 seconds. With
         `lease`, the key is deleted when that lease ends."""
-        body: Dict[str, object] = {"value": value}
-        if lease != 0:  # None is sent too, so that the server rejects it
-            body["lease"] = lease
-        answer = self._write("PUT", _target(key), body, if_version, if_absent, idempotency_key)
-        return answer.version()
+        target = _target(key) + "?raw"
+        if lease != 0:  # None must be an error, because the key would stay forever
+            target += f"&lease={lease:d}"
+        return self._write("PUT", target, _to_bytes(value), if_version, if_absent, idempotency_key).version()
 
     @_raises_only_error()
     def delete(self, key: str, *, if_version: Optional[int] = None, if_absent: bool = False,
@@ -439,9 +501,9 @@ class Client:
         return self._changed(self._write("POST", _target(key), {"add": by}, if_version, if_absent, idempotency_key))
 
     @_raises_only_error()
-    def append(self, key: str, text: str, *, if_version: Optional[int] = None, if_absent: bool = False,
+    def append(self, key: str, value: Union[str, bytes], *, if_version: Optional[int] = None, if_absent: bool = False,
                idempotency_key: str = "") -> VersionedValue:
-        body = {"append": text}
+        body = _value_field("append", value)
         return self._changed(self._write("POST", _target(key), body, if_version, if_absent, idempotency_key))
 
     @_raises_only_error()
@@ -452,7 +514,7 @@ class Client:
         target = f"/keys?limit={limit}&prefix={quote(prefix, safe='')}&after={quote(after, safe='')}"
         target += ("" if values else "&values=false") + ("&consistency=stale" if stale else "")
         page = self._json(self._send("GET", target))
-        keys = [KeyValue(found["key"], found.get("value"), found["version"]) for found in page["keys"]]
+        keys = [KeyValue(found["key"], _data_of(found), found["version"]) for found in page["keys"]]
         return Page(keys, page["next"], page["index"])
 
     def list_all(self, prefix: str = "", values: bool = True) -> Iterator[KeyValue]:
@@ -473,11 +535,11 @@ class Client:
     ) -> TransactionResult:
         """Executes `then` if every key in `conditions` has the given version (0: does not exist), else `otherwise`. A
         step is {"op": "get" | "put" | "delete" | "add" | "append", "key": ..., "value": ... or "by": ...}. At most 128
-        steps each. A put may have "lease"."""
+        steps each. A value is str or bytes. A put may have "lease"."""
         compared = [{"key": key, "version": version} for key, version in conditions.items()]
-        body = {"if": compared, "then": [*then], "else": [*otherwise]}
+        body = {"if": compared, "then": [*map(_step, then)], "else": [*map(_step, otherwise)]}
         answer = self._json(self._write("POST", "/api/txn", body, idempotency_key=idempotency_key))
-        results = [StepResult(r["op"], r["key"], r.get("value"), r["version"]) for r in answer["results"]]
+        results = [StepResult(r["op"], r["key"], _data_of(r), r["version"]) for r in answer["results"]]
         return TransactionResult(answer["succeeded"], answer["index"], None if answer.get("value_dropped") else results)
 
     @_raises_only_error()
@@ -522,7 +584,7 @@ class Client:
                         served, last_id = True, event_id or last_id
                         if data:
                             change = json.loads(data)
-                            yield Change(event_id, change["op"], change["key"], change.get("value"), change["version"])
+                            yield Change(event_id, change["op"], change["key"], _data_of(change), change["version"])
                             self._report_success(endpoint)
                             if stop.is_set():
                                 return
@@ -662,7 +724,7 @@ class Client:
         self,
         method: str,
         target: str,
-        body: Optional[Mapping[str, object]],
+        body: _Body,
         if_version: Optional[int] = None,
         if_absent: bool = False,
         idempotency_key: str = "",
@@ -682,8 +744,7 @@ class Client:
             raise _error_for(answer)
         return answer
 
-    def _send_write(self, method: str, target: str, body: Optional[Mapping[str, object]], headers: Dict[str, str],
-                    key: str) -> _Response:
+    def _send_write(self, method: str, target: str, body: _Body, headers: Dict[str, str], key: str) -> _Response:
         """Like _send, but first appends a recent log index to the idempotency key, unless the key has one. With that
         index, the cluster refuses an attempt that arrives after it has dropped the write's record."""
         if _INDEX_SEPARATOR in key:
@@ -715,7 +776,7 @@ class Client:
         self,
         method: str,
         target: str,
-        body: Optional[Mapping[str, object]] = None,
+        body: _Body = None,
         headers: Optional[Dict[str, str]] = None,
         key: str = "",
         time_limit: Optional[float] = None,
@@ -769,18 +830,20 @@ class Client:
         outcome_unknown.idempotency_key = key
         raise outcome_unknown
 
-    def _try(self, endpoint: _Endpoint, method: str, target: str, body: Optional[Mapping[str, object]],
-             headers: Dict[str, str], key: str, timeout: float) -> _Response:
+    def _try(self, endpoint: _Endpoint, method: str, target: str, body: _Body, headers: Dict[str, str], key: str,
+             timeout: float) -> _Response:
         headers = {**self._headers(), **headers}
         if key:
             headers["Idempotency-Key"] = key
-        if body is not None:
+        if isinstance(body, bytes):
+            headers["Content-Type"] = "application/octet-stream"
+        elif body is not None:
             headers["Content-Type"] = "application/json"
-        text = None if body is None else _encode(body)
+            body = json.dumps(body, ensure_ascii=False).encode()
         connection = endpoint.take_idle() or endpoint.connect(self._connect_timeout(timeout))
         try:
             connection.sock.settimeout(timeout)
-            connection.request(method, target, body=text, headers=headers)
+            connection.request(method, target, body=body, headers=headers)
             response = endpoint.receive(connection)
             answer = _Response(response.status, response.read(), response.headers)
         except (OSError, http.client.HTTPException) as error:
@@ -853,7 +916,7 @@ class Client:
 
     def _changed(self, answer: _Response) -> VersionedValue:
         changed = self._json(answer)
-        return VersionedValue(None if changed.get("value_dropped") else changed["value"], changed["version"])
+        return VersionedValue(_data_of(changed), changed["version"])
 
 
 def _lease_clock() -> float:
@@ -871,16 +934,31 @@ def _target(key: str) -> str:
     return "/keys/" + quote(key, safe="")
 
 
-def _encode(body: Mapping[str, object]) -> bytes:
-    not_text = Error("keys and values are UTF-8 text: encode binary data, for example with Base64")
+def _to_bytes(value: object) -> bytes:
+    if isinstance(value, str):
+        return value.encode()
+    if isinstance(value, (bytes, bytearray, memoryview)):
+        return bytes(value)
+    raise Error(f"a value must be str or bytes, not {type(value).__name__}")
 
-    def refuse(value: object) -> None:
-        raise not_text if isinstance(value, (bytes, bytearray, memoryview)) else TypeError(f"cannot send {type(value)}")
 
-    try:
-        return json.dumps(body, ensure_ascii=False, default=refuse).encode()
-    except UnicodeEncodeError:
-        raise not_text from None
+def _value_field(name: str, value: object) -> Dict[str, str]:
+    """Returns the JSON field that carries a value in a request."""
+    return {name: value} if isinstance(value, str) else {name + "_base64": base64.b64encode(_to_bytes(value)).decode()}
+
+
+def _step(step: Mapping[str, object]) -> Dict[str, object]:
+    fields = {**step}
+    if "value" in fields:
+        fields.update(_value_field("value", fields.pop("value")))
+    return fields
+
+
+def _data_of(fields: Mapping[str, str]) -> Optional[bytes]:
+    """Returns the value in a JSON object of a response, or None if it has none."""
+    if "value_base64" in fields:
+        return base64.b64decode(fields["value_base64"], validate=True)
+    return fields["value"].encode() if "value" in fields else None
 
 
 def _clamp(timeout: float) -> float:

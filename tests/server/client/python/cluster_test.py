@@ -5,6 +5,7 @@ import subprocess
 import sys
 import threading
 import unittest
+from dataclasses import astuple
 
 from support import TIMEOUT, Cluster, eventually, main
 
@@ -93,7 +94,8 @@ class KillMinusNine(unittest.TestCase):
     def test_compare_and_set_loop_loses_no_update(self):
         def increment():
             while True:
-                value, version = client.get("n") or ("0", 0)
+                found = client.get("n")
+                value, version = (found.value, found.version) if found else ("0", 0)
                 try:
                     return client.put("n", str(int(value) + 1), if_version=version)
                 except raftly.Conflict:
@@ -111,7 +113,7 @@ class KillMinusNine(unittest.TestCase):
         with Cluster() as cluster, raftly.Client(cluster.addresses, deadline=TIMEOUT) as client:
             self.assertIsNone(client.get("a"))
             first = client.put("a", "\u2603", if_absent=True)
-            self.assertEqual(client.get("a"), ("\u2603", first))
+            self.assertEqual(astuple(client.get("a")), ("\u2603".encode(), first))
             with self.assertRaises(raftly.Conflict) as raised:
                 client.put("a", "other", if_absent=True)
             self.assertEqual(raised.exception.version, first)
@@ -131,7 +133,7 @@ class KillMinusNine(unittest.TestCase):
             steps = [{"op": "put", "key": "c", "value": "v"}, {"op": "delete", "key": "a"}]
             done = client.transact({"c": 0, "a": page.keys[0].version}, steps)
             self.assertTrue(done.succeeded)
-            self.assertEqual(client.get("c"), ("v", done.index))
+            self.assertEqual(astuple(client.get("c")), (b"v", done.index))
             not_done = client.transact({"c": second}, steps, [{"op": "get", "key": "c"}])
             self.assertEqual((not_done.succeeded, not_done.results[0].value), (False, "v"))
             watch = client.watch(start=done.index)
@@ -187,7 +189,8 @@ class Leases(unittest.TestCase):
             with client.lease(5) as kept:
                 client.put("kept", "", lease=kept)
                 version = client.put("abandoned", "", lease=client.grant_lease(5))
-                self.assertEqual(next(client.watch(start=version + 1))[1:3], ("delete", "abandoned"))
+                change = next(client.watch(start=version + 1))
+                self.assertEqual((change.op, change.key), ("delete", "abandoned"))
                 self.assertEqual(client.get_lease(kept).keys, ["kept"])
 
 

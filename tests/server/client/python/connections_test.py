@@ -4,7 +4,6 @@ abandoned, and between threads. Also tests which authorities a new connection tr
 import concurrent.futures
 import contextlib
 import http.server
-import json
 import os
 import pathlib
 import signal
@@ -31,13 +30,13 @@ class EchoHandler(http.server.BaseHTTPRequestHandler):
             super().handle()
 
     def do_GET(self):
-        key = self.path.removeprefix("/keys/")
+        key = self.path.removeprefix("/keys/").removesuffix("?raw")
         self.server.before(key)
         self.send_value(key)
         self.server.after(self)
 
     def send_value(self, value):
-        response = raw_response(200, json.dumps({"value": value}), f'ETag: "{self.client_address[1]}"\r\n')
+        response = raw_response(200, value, f'ETag: "{self.client_address[1]}"\r\n')
         self.wfile.write(response.replace(b"Connection: close\r\n", b""))
 
 

@@ -4,6 +4,7 @@ import json
 import threading
 import time
 import unittest
+from dataclasses import astuple
 from unittest import mock
 
 from support import HANG, RESET, ScriptedServer, Unfinished, foreign_response, main, unused_address
@@ -41,8 +42,8 @@ class Arguments(unittest.TestCase):
 
     def test_lease_that_is_none_is_not_dropped(self):
         with ScriptedServer(SUM) as server, raftly.Client([server.address], deadline=LONG) as client:
-            client.put("k", "v", lease=None)
-        self.assertEqual(json.loads(server.requests[-1].body), {"value": "v", "lease": None})
+            self.assertRaises(raftly.Error, client.put, "k", "v", lease=None)
+        self.assertEqual(server.requests, [])
 
 
 class Reasons(unittest.TestCase):
@@ -51,11 +52,6 @@ class Reasons(unittest.TestCase):
             with ScriptedServer(raw_response(503, '{"error":"no leader"}', "Retry-After: 60\r\n")) as survivor:
                 client = raftly.Client([survivor.address, unused_address()], deadline=3)
                 self.assertRaisesRegex(raftly.Unavailable, "no leader", call, client)
-
-    def test_binary_value_is_refused_with_advice(self):
-        with ScriptedServer(SUM) as server, raftly.Client([server.address], deadline=LONG) as client:
-            for value in (b"\xff", "\udcff"):
-                self.assertRaisesRegex(raftly.Error, "UTF-8 text.*Base64", client.put, "k", value)
 
     def test_stop_ends_a_watch_that_is_quiet_or_refused_without_an_error(self):
         for answer in (Unfinished(raw_event_stream("id: 5\n\n")), raw_response(503)):
@@ -69,7 +65,7 @@ class Retry(unittest.TestCase):
     def test_write_is_retried_on_next_node_with_same_key(self):
         with ScriptedServer(raw_response(503)) as first, ScriptedServer(SUM) as second:
             client = raftly.Client([unused_address(), first.address, second.address], deadline=LONG)
-            self.assertEqual(client.add("k", 7), ("7", 9))
+            self.assertEqual(astuple(client.add("k", 7)), (b"7", 9))
             self.assertRegex(first.requests[0].key, "^[0-9a-f]{32}@index=5$")
             self.assertEqual(first.requests[0].key, second.requests[0].key)
 
@@ -85,8 +81,11 @@ class Retry(unittest.TestCase):
         transacted = raw_response(200, '{"succeeded":true,"index":9,"results":[],"value_dropped":true}')
         with ScriptedServer(added, transacted) as server:
             client = raftly.Client([server.address], deadline=LONG)
-            self.assertEqual(client.add("k"), (None, 9))
-            self.assertEqual(client.transact({}), (True, 9, None))
+            total, done = client.add("k"), client.transact({})
+        self.assertEqual((total.has_value, total.version), (False, 9))
+        self.assertRaisesRegex(raftly.Error, "was executed", getattr, total, "value")
+        self.assertEqual((done.succeeded, done.index, done.has_results), (True, 9, False))
+        self.assertRaisesRegex(raftly.Error, "was executed", getattr, done, "results")
 
     def test_every_write_has_its_own_idempotency_key(self):
         with ScriptedServer(SUM) as server:
@@ -171,8 +170,8 @@ class Retry(unittest.TestCase):
             self.assertEqual(server.requests[2].headers["if-none-match"], "*")
 
     def test_weak_etag_of_a_proxy_is_a_version(self):
-        with ScriptedServer(raw_response(200, '{"value":"v"}', 'ETag: W/"17"\r\n')) as server:
-            self.assertEqual(raftly.Client([server.address]).get("k"), ("v", 17))
+        with ScriptedServer(raw_response(200, "v", 'ETag: W/"17"\r\n')) as server:
+            self.assertEqual(raftly.Client([server.address]).get("k").version, 17)
 
     def test_retry_after_is_respected(self):
         with ScriptedServer(raw_response(429, "", "Retry-After: 1\r\n"), SUM) as server:
@@ -236,7 +235,7 @@ class ForeignResponse(unittest.TestCase):
             foreign = foreign_response(status, '{"value":"foreign","version":1}')
             with self.subTest(status), ScriptedServer(foreign) as proxy, ScriptedServer(SUM) as node:
                 for call in (raftly.Client.get, raftly.Client.add):
-                    self.assertEqual(call(raftly.Client([proxy.address, node.address], deadline=LONG), "k"), ("7", 9))
+                    self.assertEqual(call(raftly.Client([proxy.address, node.address], deadline=LONG), "k").version, 9)
                 self.assertEqual(proxy.requests[1].key, node.requests[1].key)
 
     def test_outcome_of_write_is_unknown(self):
@@ -267,20 +266,21 @@ class Requests(unittest.TestCase):
             return result, server.requests[0]
 
     def test_reads(self):
-        answer = raw_response(200, '{"key":"a/b \u2603","value":"\u2603"}', 'ETag: "12"\r\n')
+        answer = raw_response(200, "\u2603", 'ETag: "12"\r\n')
         value, asked = self.asked(answer, lambda client: client.get("a/b \u2603"), token="secret")
-        self.assertEqual(value, ("\u2603", 12))
-        self.assertEqual(asked.line, "GET /keys/a%2Fb%20%E2%98%83 HTTP/1.1")
+        self.assertEqual((value.value, value.version), ("\u2603", 12))
+        self.assertEqual(asked.line, "GET /keys/a%2Fb%20%E2%98%83?raw HTTP/1.1")
         self.assertEqual(asked.headers["authorization"], "Bearer secret")
         self.assertIsNone(asked.key)
+        self.assertRaises(raftly.NotAllowed, self.asked, raw_response(403), lambda client: client.get("k"))
         missing, asked = self.asked(raw_response(404), lambda client: client.get("k", stale=True))
         self.assertIsNone(missing)
-        self.assertEqual(asked.line, "GET /keys/k?consistency=stale HTTP/1.1")
+        self.assertEqual(asked.line, "GET /keys/k?raw&consistency=stale HTTP/1.1")
 
     def test_lists(self):
         answer = raw_response(200, '{"keys":[{"key":"a","value":"1","version":3},{"key":"b","version":4}],"next":"b","index":9}')
         page, asked = self.asked(answer, lambda client: client.list("p/", after="a b", limit=2))
-        self.assertEqual(page, ([("a", "1", 3), ("b", None, 4)], "b", 9))
+        self.assertEqual(astuple(page), ([("a", b"1", 3), ("b", None, 4)], "b", 9))
         self.assertEqual(asked.line, "GET /keys?limit=2&prefix=p%2F&after=a%20b HTTP/1.1")
 
     def test_transactions(self):
@@ -289,7 +289,7 @@ class Requests(unittest.TestCase):
         result, asked = self.asked(
             answer, lambda client: client.transact({"a": 0}, steps, [{"op": "get", "key": "a"}])
         )
-        self.assertEqual(result, (False, 8, [("get", "a", None, 0)]))
+        self.assertEqual(astuple(result), (False, 8, [("get", "a", None, 0)]))
         body = {"if": [{"key": "a", "version": 0}], "then": steps, "else": [{"op": "get", "key": "a"}]}
         self.assertEqual(json.loads(asked.body), body)
         self.assertIsNotNone(asked.key)
@@ -302,12 +302,11 @@ class Requests(unittest.TestCase):
                 lambda: raftly.Client([":1"], ca="/no/such/file"),
                 lambda: raftly.Client([":1"], token="secret\n"),
                 lambda: raftly.Client(["a..b:1"]).status(),
-                lambda: client.put("k", b"bytes"),
+                lambda: client.put("k", 5),
                 lambda: client.put("k", "\ud800"),
                 lambda: client.put("k", "v", if_version=""),
                 lambda: client.delete(7),
                 lambda: client.grant_lease(float("inf")),
-                lambda: client.get("k"),
                 lambda: client.add("k"),
                 lambda: client.append("k", "v"),
                 lambda: client.transact({}),
@@ -325,7 +324,7 @@ class Requests(unittest.TestCase):
         with self.assertRaises(raftly.Error):
             raftly.Client([":1"]).get("")
         with self.assertRaises(raftly.Error):
-            self.asked(raw_response(200, "nonsense"), lambda client: client.get("k"))
+            self.asked(raw_response(200, "nonsense"), lambda client: client.add("k"))
 
 
 class Watching(unittest.TestCase):
