@@ -477,13 +477,17 @@ class Client:
         return VersionedValue(answer.body, answer.version())
 
     @_raises_only_error()
-    def put(self, key: str, value: Union[str, bytes], *, lease: int = 0, if_version: Optional[int] = None,
-            if_absent: bool = False, idempotency_key: str = "") -> int:
+    def put(self, key: str, value: Union[str, bytes], *, ttl: Optional[float] = None, lease: int = 0,
+            if_version: Optional[int] = None, if_absent: bool = False, idempotency_key: str = "") -> int:
         """Sets the key and returns its new version. All writes have these options: `if_version` (write only if the key
         has this version; 0: only if it does not exist), `if_absent` (the same as if_version=0), and `idempotency_key`.
-        Set the latter if another process may have to repeat the write, which it must do within 60 seconds. With
-        `lease`, the key is deleted when that lease ends."""
+        Set the latter if another process may have to repeat the write, which it must do within 60 seconds.
+
+        The key is deleted after `ttl` seconds (1 second to 365 days), or when `lease` ends. With neither, it stays
+        forever, even if it had a time to live or a lease before."""
         target = _target(key) + "?raw"
+        if ttl is not None:
+            target += f"&ttl_ms={round(ttl * 1000)}"
         if lease != 0:  # None must be an error, because the key would stay forever
             target += f"&lease={lease:d}"
         return self._write("PUT", target, _to_bytes(value), if_version, if_absent, idempotency_key).version()
@@ -495,10 +499,12 @@ class Client:
         return answer.version()
 
     @_raises_only_error()
-    def add(self, key: str, by: int = 1, *, if_version: Optional[int] = None, if_absent: bool = False,
-            idempotency_key: str = "") -> VersionedValue:
-        """Adds to the number that the key contains, and returns the result. A missing key counts as 0."""
-        return self._changed(self._write("POST", _target(key), {"add": by}, if_version, if_absent, idempotency_key))
+    def add(self, key: str, by: int = 1, *, ttl: Optional[float] = None, if_version: Optional[int] = None,
+            if_absent: bool = False, idempotency_key: str = "") -> VersionedValue:
+        """Adds to the number that the key contains, and returns the result. A missing key counts as 0. If this call
+        creates the key, the key is deleted after `ttl` seconds."""
+        body = {"add": by} if ttl is None else {"add": by, "ttl_ms": round(ttl * 1000)}
+        return self._changed(self._write("POST", _target(key), body, if_version, if_absent, idempotency_key))
 
     @_raises_only_error()
     def append(self, key: str, value: Union[str, bytes], *, if_version: Optional[int] = None, if_absent: bool = False,
@@ -535,7 +541,7 @@ class Client:
     ) -> TransactionResult:
         """Executes `then` if every key in `conditions` has the given version (0: does not exist), else `otherwise`. A
         step is {"op": "get" | "put" | "delete" | "add" | "append", "key": ..., "value": ... or "by": ...}. At most 128
-        steps each. A value is str or bytes. A put may have "lease"."""
+        steps each. A value is str or bytes. A put may have "lease", and a put or an add "ttl_ms", in milliseconds."""
         compared = [{"key": key, "version": version} for key, version in conditions.items()]
         body = {"if": compared, "then": [*map(_step, then)], "else": [*map(_step, otherwise)]}
         answer = self._json(self._write("POST", "/api/txn", body, idempotency_key=idempotency_key))

@@ -1,9 +1,11 @@
 """Tests the values and the results of the Python client with a real node."""
 
+import json
 import tempfile
 import unittest
+import urllib.request
 
-from support import TIMEOUT, main, program, single_node
+from support import TIMEOUT, eventually, main, program, single_node
 
 import raftly
 
@@ -65,6 +67,31 @@ class Values(NodeTest):
         for write in (self.client.put, self.client.append):
             for value in (5, None, [1], {"a": 1}):
                 self.assertRaisesRegex(raftly.Error, "str or bytes", write, self.key, value)
+        self.assertIsNone(self.client.get(self.key))
+
+
+class TimeToLive(NodeTest):
+    def remaining_minutes(self, key):
+        with urllib.request.urlopen(f"http://{self.address}/keys/{key}", timeout=TIMEOUT) as response:
+            return json.load(response).get("remaining_ms", 0) / 60_000
+
+    def test_ttl_is_in_seconds_and_that_of_a_step_in_milliseconds(self):
+        self.client.put("put", BINARY, ttl=3600)
+        self.client.add("add", ttl=3600.5)
+        self.client.transact({}, [{"op": "put", "key": "step", "value": BINARY, "ttl_ms": 3_600_000}])
+        for key in ("put", "add", "step"):
+            self.assertAlmostEqual(self.remaining_minutes(key), 60, delta=5)
+
+    def test_key_expires(self):
+        self.client.put(self.key, "v", ttl=1)
+        self.assertTrue(eventually(lambda: self.client.get(self.key) is None))
+
+    def test_ttl_that_is_too_short_does_not_mean_forever(self):
+        for ttl in (0, 0.0001, 0.5, -1):
+            self.assertRaisesRegex(raftly.Error, "400.*ttl", self.client.put, self.key, "v", ttl=ttl)
+            self.assertRaisesRegex(raftly.Error, "400.*ttl", self.client.add, self.key, ttl=ttl)
+        step = {"op": "put", "key": self.key, "value": "v", "ttl_ms": 0}
+        self.assertRaisesRegex(raftly.Error, "400.*ttl", self.client.transact, {}, [step])
         self.assertIsNone(self.client.get(self.key))
 
 
