@@ -11,7 +11,7 @@ def transfer(client, source, target, amount):
         if balance is None or int(balance.value) < amount:
             return False
         steps = [{"op": "add", "key": source, "by": -amount}, {"op": "add", "key": target, "by": amount}]
-        if client.transact({source: balance.version}, then=steps).succeeded:
+        if client.transact({source: balance.version}, then=steps):
             return True
 
 

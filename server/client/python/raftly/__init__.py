@@ -196,6 +196,9 @@ class Page:
     next: Optional[str]  # pass it as `after` to get the next page; None on the last page
     index: int  # log index of the state that the page was read from
 
+    def __bool__(self) -> bool:
+        return bool(self.keys)
+
 
 @dataclass(frozen=True)
 class Change(_WithValue):
@@ -223,6 +226,9 @@ class TransactionResult:
     succeeded: bool  # whether all conditions held, so that the `then` steps were executed
     index: int  # log index of the transaction: the new version of all changed keys
     _results: Optional[List[StepResult]]
+
+    def __bool__(self) -> bool:
+        return self.succeeded
 
     @property
     def has_results(self) -> bool:
@@ -435,6 +441,8 @@ class Client:
     @_raises_only_error()
     def __init__(self, endpoints: Sequence[str], token: str = "", ca: Optional[str] = None, deadline: float = 10.0,
                  allow_plaintext_token: bool = False):
+        if isinstance(endpoints, str):  # type checkers accept a str as a Sequence[str]
+            raise Error('expected a list of addresses, such as ["localhost:8001"], but got a str')
         trust = _Trust(ca) if ca or any(e.startswith("https://") for e in endpoints) else None
         self._endpoints = [_Endpoint(endpoint, trust) for endpoint in endpoints]
         if not self._endpoints:
@@ -541,7 +549,8 @@ class Client:
     ) -> TransactionResult:
         """Executes `then` if every key in `conditions` has the given version (0: does not exist), else `otherwise`. A
         step is {"op": "get" | "put" | "delete" | "add" | "append", "key": ..., "value": ... or "by": ...}. At most 128
-        steps each. A value is str or bytes. A put may have "lease", and a put or an add "ttl_ms", in milliseconds."""
+        steps each. A value is str or bytes. A put may have "lease", and a put or an add "ttl_ms", in milliseconds.
+        The result is true if the conditions held."""
         compared = [{"key": key, "version": version} for key, version in conditions.items()]
         body = {"if": compared, "then": [*map(_step, then)], "else": [*map(_step, otherwise)]}
         answer = self._json(self._write("POST", "/api/txn", body, idempotency_key=idempotency_key))

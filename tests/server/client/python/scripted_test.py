@@ -45,6 +45,9 @@ class Arguments(unittest.TestCase):
             self.assertRaises(raftly.Error, client.put, "k", "v", lease=None)
         self.assertEqual(server.requests, [])
 
+    def test_one_address_without_a_list_is_refused_with_advice(self):
+        self.assertRaisesRegex(raftly.Error, "list of addresses", raftly.Client, "localhost:8001")
+
 
 class Reasons(unittest.TestCase):
     def test_answer_of_a_server_is_preferred_to_a_later_refused_connection(self):

@@ -95,5 +95,17 @@ class TimeToLive(NodeTest):
         self.assertIsNone(self.client.get(self.key))
 
 
+class Truth(NodeTest):
+    def test_transaction_is_true_only_if_its_conditions_held(self):
+        steps = [{"op": "put", "key": self.key, "value": "v"}]
+        self.assertTrue(self.client.transact({self.key: 0}, steps))
+        self.assertFalse(self.client.transact({self.key: 0}, steps, otherwise=steps))
+
+    def test_page_is_true_only_if_it_has_keys(self):
+        self.assertFalse(self.client.list(self.key))
+        self.client.put(self.key, "")
+        self.assertTrue(self.client.list(self.key))
+
+
 if __name__ == "__main__":
     main()
