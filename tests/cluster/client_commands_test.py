@@ -10,11 +10,11 @@ import socket
 import subprocess
 import sys
 import tempfile
+import threading
 import unittest
 
 from support import HANG, TIMEOUT, Cluster, ScriptedServer, eventually, main, program, raw_response, unused_address
 
-import lock
 import raftly
 
 
@@ -110,10 +110,10 @@ class LockTest(CommandTest):
     def test_token_fences_writes_after_the_release(self):
         holder = self.locked("echo $RAFTLY_LOCK_KEY $RAFTLY_LOCK_TOKEN; cat")
         key, token = holder.stdout.readline().split()
-        self.assertTrue(lock.fenced_put(self.client, key, int(token), "k", "v"))
+        self.assertTrue(self.client.transact({key: int(token)}))
         self.finish(holder)
         self.await_queue(0)
-        self.assertFalse(lock.fenced_put(self.client, key, int(token), "k", "v"))
+        self.assertFalse(self.client.transact({key: int(token)}))
 
     def test_other_keys_below_the_name_do_not_block(self):
         self.client.put(f"{self.name}/part/7", "")
@@ -144,13 +144,24 @@ class LockTest(CommandTest):
         self.assertEqual(tokens, sorted(set(tokens)))
 
     def test_signal_during_the_wait_for_a_python_holder_revokes_the_lease(self):
-        with lock.lock(self.client, self.name, ttl=600) as (_, key, _):
+        with self.client.lock(self.name, ttl=600) as lock:
             for number in (signal.SIGTERM, signal.SIGKILL):
                 waiter = self.locked("echo ran")
                 self.await_queue(2)
                 os.killpg(waiter.pid, number)
                 self.assertEqual(self.finish(waiter), (-number, ""))
-                self.assertTrue(eventually(lambda: list(self.stored()) == [key]))
+                self.assertTrue(eventually(lambda: list(self.stored()) == [lock.key]))
+
+    def test_python_waits_for_the_command_and_is_named_in_its_key(self):
+        holder = self.locked("echo; cat; touch ended")
+        holder.stdout.readline()
+        ending = threading.Thread(target=lambda: (self.await_queue(2), holder.stdin.close()))
+        ending.start()
+        with self.client.lock(self.name, ttl=600):
+            self.assertTrue((self.folder / "ended").exists())
+            self.assertEqual(list(self.stored().values()), [f"pid {os.getpid()} on {socket.gethostname()}"])
+            self.assert_busy()
+        ending.join()
 
     def test_lock_is_held_while_a_child_outlives_the_command(self):
         for send, number in ((os.killpg, signal.SIGTERM), (os.kill, signal.SIGKILL)):

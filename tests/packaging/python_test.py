@@ -19,10 +19,12 @@ with raftly.Client([":1"]) as client, client.lease(10, on_lost=print) as lease:
     version: int = client.put("k", "v", lease=lease, if_absent=True)
     index: int = client.list().index + client.transact({"k": version}, [{"op": "delete", "key": "k"}]).index
     client.watch(start=index).close()
-    client.put("k", b"bytes")
+    client.put("k", b"bytes", ttl=1.5)
     if (found := client.get("k")) is not None:
         number: int = int(found.value) + int(client.add("k").value) + int(client.list().keys[0].value)
         data: bytes = found.data + next(client.watch()).data + client.transact({}).results[0].data
+    with client.lock("lock") as lock:
+        lost = lock.may_be_lost or not client.transact({lock.key: lock.token})
     client.put("k", 5)  # type: ignore[arg-type]
     client.add("k", if_verison=3)  # type: ignore[call-arg]
 """

@@ -4,6 +4,6 @@ raftly_test(client_test SOURCES command_line_test.cc failover_test.cc members_te
             LIBS raftly::client raftly_client_cli raftly_json raftly_env absl::status absl::statusor OpenSSL::SSL)
 
 # Tests the Python client against fake servers and against a real cluster, and the reader in docs/formats.md.
-foreach(test scripted connections lease values cluster formats examples)
+foreach(test scripted connections lease lock values cluster formats examples)
   raftly_python_test(python/${test}_test.py)
 endforeach()

@@ -32,6 +32,7 @@ import ipaddress
 import json
 import os
 import secrets
+import socket
 import ssl
 import sys
 import threading
@@ -58,6 +59,7 @@ _UNSUPPORTED_RETRY_TIMEOUT = 2.0
 _REUSE_WITHIN = 20.0
 _MAX_IDLE = 64
 _KEEP_ALIVE_RETRY_PAUSE = 0.1
+_LOCK_REWATCH_PAUSE = 0.5
 # Timeouts stand still while the machine is suspended, so the threads of a held lease read the clock this often.
 _LEASE_POLL_INTERVAL = 0.1
 # HTTP statuses that reject only the current attempt of a write. An earlier attempt may still have succeeded.
@@ -142,6 +144,20 @@ class HeldLease(int):
         else:
             why = f"lease {self:d} may have expired: no keep-alive has succeeded within its time to live"
             on_lost(Unavailable(f"{why}: {failure}" if failure else why))
+
+
+class HeldLock(NamedTuple):
+    """A lock that Client.lock holds."""
+
+    lease: HeldLease
+    key: str  # the holder's place in the queue; writing to it loses the lock
+    token: int  # the fencing token: the version of `key`, which is higher for each new holder
+
+    @property
+    def may_be_lost(self) -> bool:
+        """True once the lease may be lost, or the client has learned that `key` was changed or deleted. It then stays
+        true. The next holder can begin a moment earlier, so protect the work with the fencing token too."""
+        return self.lease.may_be_lost
 
 
 class _WithValue:
@@ -578,7 +594,8 @@ class Client:
             target = f"/api/watch?prefix={quote(prefix, safe='')}" + (f"&from={start}" if start is not None else "")
             yield from self._watch(target + ("&consistency=stale" if stale else ""), last_id, stop or threading.Event())
 
-    def _watch(self, target: str, last_id: str, stop: threading.Event) -> Iterator[Change]:
+    def _watch(self, target: str, last_id: str, stop: threading.Event,
+               on_event: Callable[[], None] = lambda: None) -> Generator[Change, None, None]:
         why, status = "every endpoint is in back-off until after the deadline", 0
         gone: Dict[_Endpoint, Error] = {}  # the endpoints that no longer store the changes that we need
         distrusted: Set[_Endpoint] = set()
@@ -597,6 +614,7 @@ class Client:
                             raise _ConnectionLost(f"{endpoint.name} ended the stream: {data}")
                         # Remember where to resume after a reconnect, even if this event carries no change.
                         served, last_id = True, event_id or last_id
+                        on_event()
                         if data:
                             change = json.loads(data)
                             yield Change(event_id, change["op"], change["key"], _data_of(change), change["version"])
@@ -732,6 +750,85 @@ class Client:
                 if not lease.may_be_lost:
                     lease._safe_until, lease._failure = sent + ttl, None
                 due = sent + ttl / 3
+
+    # ---- Locks. They use the same keys as `raftly-client lock`. ----
+
+    @contextlib.contextmanager
+    def lock(self, name: str, ttl: float = 10.0) -> Iterator[HeldLock]:
+        """Waits for the lock without a time limit, and holds it during the `with` block. If the holder crashes, the
+        lock is released after `ttl` seconds. Raises Error if the cluster becomes unavailable during the wait, or if the
+        client loses its place in the queue. The lock is not reentrant. After a fork, it stays with the parent.
+
+        The block is not interrupted if the lock is lost. It must check `may_be_lost`, and write with the condition
+        {lock.key: lock.token}. It must not write to `lock.key`, because that passes the lock on."""
+        if not isinstance(name, str) or not name or name.endswith("/"):
+            raise Error('the name of a lock must be a str that is not empty and does not end with "/"')
+        with self.lease(ttl) as lease:
+            key = f"{name}/{lease:d}"
+            lock = HeldLock(lease, key, self.put(key, f"pid {os.getpid()} on {socket.gethostname()}", lease=lease))
+            index = self._await_turn(name, lock)
+            started, released = threading.Event(), threading.Event()
+            watcher = threading.Thread(target=self._watch_lock, args=(name, lock, index, started, released),
+                                       daemon=True)
+            try:
+                watcher.start()
+                started.wait()  # the block may fork at once, which is not safe while another thread is connecting
+                if lock.may_be_lost:
+                    raise Error(f"{key} may have been lost while it waited for the lock")
+                yield lock
+            finally:
+                # The thread ends with its next event, usually the deletion of the key. Joining it could take seconds if
+                # a node hangs.
+                if os.getpid() == lease._holder:
+                    released.set()
+
+    def _await_turn(self, name: str, lock: HeldLock) -> int:
+        """Returns a log index at which the lock's key was the first in the queue."""
+        while True:
+            index, queue = self._read_queue(name)
+            if queue.get(lock.token) != lock.key:
+                raise Error(f"{lock.key} was deleted while it waited for the lock")
+            earlier = [version for version in queue if version < lock.token]
+            if not earlier:
+                return index
+            with contextlib.suppress(Gone):
+                self._await_change(queue[max(earlier)], index, threading.Event())
+
+    def _watch_lock(self, name: str, lock: HeldLock, index: int, started: threading.Event,
+                    released: threading.Event) -> None:
+        """Sets may_be_lost when the key changes after `index`. Sets `started` when the watch is open or has failed. A
+        failed watch is no loss, because the lease decides how long an outage may last."""
+        try:
+            while not released.is_set():
+                with contextlib.suppress(Error):
+                    return self._await_change(lock.key, index, released, started.set)
+                started.set()
+                with contextlib.suppress(Error):
+                    index, queue = self._read_queue(name)
+                    if queue.get(lock.token) != lock.key:
+                        return
+                released.wait(_LOCK_REWATCH_PAUSE)
+        finally:
+            lock.lease._lost = True
+            started.set()
+
+    def _read_queue(self, name: str) -> Tuple[int, Dict[int, str]]:
+        """Returns the log index at which the reading began, and the keys of the holder and the waiters by version."""
+        prefix = name + "/"
+        pages = [self.list(prefix, limit=1000, values=False)]
+        while pages[-1].next is not None:
+            pages.append(self.list(prefix, pages[-1].next, limit=1000, values=False))
+        # The keys of another lock NAME/part do not wait for this lock.
+        queued = (found for page in pages for found in page.keys if "/" not in found.key.removeprefix(prefix))
+        return pages[0].index, {found.version: found.key for found in queued}
+
+    @_raises_only_error()
+    def _await_change(self, key: str, index: int, stop: threading.Event,
+                      on_event: Callable[[], None] = lambda: None) -> None:
+        """Returns when `key` has changed after the log index `index`, or when `stop` is set."""
+        target = f"/api/watch?prefix={quote(key, safe='')}&from={index + 1}"
+        with contextlib.closing(self._watch(target, "", stop, on_event)) as changes:
+            next((change for change in changes if change.key == key), None)
 
     # ---- Requests, with retries on other nodes ----
 

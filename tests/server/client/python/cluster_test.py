@@ -1,15 +1,12 @@
 """Tests the Python client with real nodes, which are killed (SIGKILL) in turn."""
 
 import itertools
-import subprocess
-import sys
 import threading
 import unittest
 from dataclasses import astuple
 
 from support import TIMEOUT, Cluster, eventually, main
 
-import lock as lock_example
 import raftly
 
 
@@ -146,44 +143,6 @@ class KillMinusNine(unittest.TestCase):
 
 
 class Leases(unittest.TestCase):
-    def test_lock_example_admits_one_process_at_a_time(self):
-        with Cluster() as cluster, raftly.Client(cluster.addresses, deadline=TIMEOUT) as client:
-            client.put("last-invoice", "0")
-            command = [sys.executable, "-B", lock_example.__file__, *cluster.addresses]
-            with lock_example.lock(client, "locks/invoices", ttl=600):
-                processes = [subprocess.Popen(command, stdout=subprocess.PIPE, text=True) for _ in range(3)]
-                self.assertTrue(eventually(lambda: cluster.metric("raftly_watchers") >= 3), "all three wait")
-                self.assertEqual(client.get("last-invoice").value, "0")
-            lines = sorted(process.communicate(timeout=TIMEOUT)[0].split() for process in processes)
-            self.assertEqual([line[1] for line in lines], ["1", "3", "5"])
-            first, second, third = (int(line[-1]) for line in lines)
-            self.assertTrue(first < second < third)
-
-    def test_lock_of_a_silent_holder_expires_after_a_restart_and_its_token_is_rejected(self):
-        with Cluster() as cluster, raftly.Client(cluster.addresses, deadline=TIMEOUT) as client:
-            lease = client.grant_lease(3)
-            old_token = client.put("lock/old", "", lease=lease)
-            for step in (cluster.kill, cluster.start):
-                for node in range(3):
-                    step(node)
-            with lock_example.lock(client, "lock", ttl=600) as (_, key, token):
-                self.assertFalse(lock_example.fenced_put(client, "lock/old", old_token, "data", "old"))
-                self.assertTrue(lock_example.fenced_put(client, key, token, "data", "new"))
-            self.assertEqual(client.list("lock/").keys, [])
-            self.assertIsNone(client.get_lease(lease))
-            with self.assertRaisesRegex(raftly.Error, "404"):
-                client.keep_alive(lease)
-            self.assertTrue(eventually(lambda: cluster.metric("raftly_leases_expired_total") == 3))
-
-    def test_waiter_whose_key_is_deleted_does_not_get_the_lock(self):
-        with Cluster() as cluster, raftly.Client(cluster.addresses, deadline=TIMEOUT) as client:
-            command = [sys.executable, "-B", lock_example.__file__, *cluster.addresses]
-            with lock_example.lock(client, "locks/invoices", ttl=600) as (_, key, _):
-                waiter = subprocess.Popen(command, stderr=subprocess.PIPE, text=True)
-                self.assertTrue(eventually(lambda: cluster.metric("raftly_watchers") >= 1))
-                client.delete(next(found.key for found in client.list("locks/").keys if found.key != key))
-            self.assertIn("was deleted while it waited", waiter.communicate(timeout=TIMEOUT)[1])
-
     def test_lease_that_is_kept_alive_outlasts_a_younger_one(self):
         with Cluster() as cluster, raftly.Client(cluster.addresses, deadline=TIMEOUT) as client:
             with client.lease(5) as kept:

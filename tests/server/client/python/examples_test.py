@@ -9,6 +9,7 @@ import raftly
 
 OUTPUTS = {
     "keys.py": r"blue\nred 1\n",
+    "leader.py": r"running report\nrunning cleanup\nthere is no leader\n",
     "lock.py": r"invoice 1 for ada, fencing token (\d+)\ninvoice 2 for bob, fencing token \1\n",
     "transfer.py": r"moved 70\nthe balance is too low\nada has 30 and bob has 70\n",
     "watch.py": r"job = started\njob = started, finished\n",

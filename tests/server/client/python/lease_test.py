@@ -1,17 +1,13 @@
-"""Tests that the holder of a lease learns that it may have lost it: in Python, in the lock example and in the shell."""
+"""Tests that the holder of a lease learns that it may have lost it: in Python and in the shell."""
 
-import contextlib
-import io
 import queue
 import subprocess
-import sys
 import time
 import unittest
 from unittest import mock
 
 from support import HANG, RESET, TIMEOUT, ScriptedServer, eventually, foreign_response, main, program, raw_response
 
-import lock as lock_example
 import raftly
 
 TTL = 3000
@@ -115,16 +111,6 @@ class Holder(unittest.TestCase):
             self.now = 1000
             self.await_requests(3)
             self.assertFalse(lease.may_be_lost)
-
-    def test_lock_example_stops_its_work(self):
-        succeeded = raw_response(200, '{"succeeded":true,"index":9,"results":[]}')
-        queued = raw_response(200, "{}", 'ETag: "9"\r\n')
-        queue = raw_response(200, '{"keys":[{"key":"locks/invoices/7","version":9}],"next":null,"index":9}')
-        answers = GRANTED, queued, queue, raw_response(404), lambda: setattr(self, "now", 10) or succeeded, RENEWED
-        with ScriptedServer(*answers) as server, mock.patch.object(sys, "argv", ["lock.py", server.address]):
-            with contextlib.redirect_stdout(io.StringIO()) as output, self.assertRaisesRegex(SystemExit, "may be lost"):
-                lock_example.main()
-        self.assertEqual(output.getvalue(), "invoice 1 for ada, fencing token 9\n")
 
 
 class Command(unittest.TestCase):

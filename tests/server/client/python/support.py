@@ -15,7 +15,7 @@ import time
 import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[4]
-sys.path[:0] = [str(ROOT / "server/client/python"), str(ROOT / "examples/python")]
+sys.path.insert(0, str(ROOT / "server/client/python"))
 # The Python examples run as processes of their own, and must find the client too.
 os.environ["PYTHONPATH"] = str(ROOT / "server/client/python")
 
