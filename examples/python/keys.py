@@ -18,3 +18,6 @@ try:
 except raftly.OutcomeUnknown as unknown:
     client.add("visits", 1, idempotency_key=unknown.idempotency_key)
 print(client.get("colour").value, client.get("visits").value)
+
+client.put("thumbnails/ada", b"\x89PNG", ttl=3600)
+print(client.get("thumbnails/ada").data)

@@ -8,7 +8,7 @@ from support import ROOT, TIMEOUT, Cluster, main, run
 import raftly
 
 OUTPUTS = {
-    "keys.py": r"blue\nred 1\n",
+    "keys.py": r"blue\nred 1\nb'\\x89PNG'\n",
     "leader.py": r"running report\nrunning cleanup\nthere is no leader\n",
     "lock.py": r"invoice 1 for ada, fencing token (\d+)\ninvoice 2 for bob, fencing token \1\n",
     "transfer.py": r"moved 70\nthe balance is too low\nada has 30 and bob has 70\n",
