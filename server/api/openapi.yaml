@@ -9,7 +9,10 @@ info:
 
     * Errors have the body `{"error": "…"}`. Every 503 has the header `Retry-After`. Every response has the header
       `Raftly-Node`, which names the node that answered or, after a forwarded write, the leader that applied it. JSON
-      ends with a newline.
+      ends with a newline. Later versions may add fields to responses.
+    * A value may contain any bytes. In JSON, one that is not UTF-8 appears as `value_base64` instead of `value`. With
+      the parameter `raw`, the body is the bare value. openapi-generator creates methods for bare values only with
+      `--global-property splitOperationsByContentType=true`.
     * An unsupported method gets 405 with the header `Allow`, and an unknown path 404 with `unknown_path`. HEAD works
       like GET, without the body.
     * The server rejects some requests early and closes the connection: malformed HTTP (400), a head that takes
@@ -33,9 +36,10 @@ info:
       are 429.
     * JSON bodies are objects in UTF-8, at most 64 levels deep and with at most 200,000 values. A repeated field
       is an error. The error of a 400 names the field.
-    * PUT, POST and DELETE ignore no input that could restrict them. They get 400 for an unknown field, a field that is
-      null, any query parameter, and an `If-…` or `Idempotency-Key` header that is empty or that the operation does not
-      list. An operation without a body also accepts `{}`.
+    * Every request gets 400 for a repeated query parameter.
+    * PUT, POST and DELETE ignore no input that could restrict them. They get 400 for an unknown field or query
+      parameter, a field that is null, and an `If-…` or `Idempotency-Key` header that is empty or that the operation
+      does not list. An operation without a body also accepts `{}`.
     * Most operations under `/api/cluster/` contact all nodes in parallel, with a timeout of 400 ms. They succeed even
       if some nodes do not respond: the row of such a node has the field `error`, and its other fields are 0, "" or [].
     * Fault rules and timeouts that are set through the API are lost when the node restarts. Faults affect only Raft
@@ -99,10 +103,12 @@ paths:
                       properties:
                         key: { type: string }
                         value: { type: string }
+                        value_base64: { $ref: '#/components/schemas/ValueBase64' }
                         version: { type: integer, format: int64 }
                   next:
                     description: 'value of `after` for the next page; null on the last page'
-                    oneOf: [{ type: string }, { type: 'null' }]
+                    # With a plain `{ type: string }` here, openapi-generator makes all other strings nullable too.
+                    oneOf: [{ type: string, description: the last key of this page }, { type: 'null' }]
                   index:
                     type: integer
                     format: int64
@@ -142,14 +148,25 @@ paths:
           schema:
             type: string
             enum: [stale]
+        - name: raw
+          in: query
+          description: >-
+            Returns the bare value, as `text/plain` if it is UTF-8 and otherwise as `application/octet-stream`. `?raw`
+            means `true`. With `json`, the bare value is labelled `application/json`, whatever it contains
+          allowEmptyValue: true
+          schema: { type: string, enum: ['true', json] }
       responses:
         '200':
-          description: The key exists
+          description: The key exists. With `raw`, the body is its bare value
           headers:
             ETag: { $ref: '#/components/headers/ETag' }
           content:
             application/json:
               schema: { $ref: '#/components/schemas/KeyValue' }
+            application/octet-stream:
+              schema: { type: string, format: binary }
+            text/plain:
+              schema: { type: string }
         '304':
           description: The key's version matches `If-None-Match`
           headers:
@@ -171,22 +188,43 @@ paths:
       description: |
         Responds after the write is committed and applied. After 503 and 507 the write was certainly not applied. After
         504 the outcome is unknown: the write was proposed, but did not complete within the deadline (5 s).
+
+        The write replaces the key's lease and its deadline. It may have `lease` or `ttl_ms`, but not both. With
+        neither, the key becomes permanent.
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/IfMatch'
         - $ref: '#/components/parameters/IfNoneMatch'
+        - name: raw
+          in: query
+          description: Stores the body as it is, whatever its `Content-Type`. `?raw` and `json` mean `true`
+          allowEmptyValue: true
+          schema: { type: string, enum: ['true', json] }
+        - name: lease
+          in: query
+          description: The key's new lease. Only together with `raw`
+          schema: { type: integer, format: int64, minimum: 1 }
+        - name: ttl_ms
+          in: query
+          description: The key's time to live. Only together with `raw`
+          schema: { $ref: '#/components/schemas/KeyTtl' }
       requestBody:
         required: true
+        description: With `raw`, the bare value, which may be empty. Otherwise JSON. A value has at most 1 MiB
         content:
           application/json:
             schema:
               type: object
               additionalProperties: false
-              required: [value]
+              description: needs exactly one of `value` and `value_base64`
               properties:
-                value: { type: string, description: 'UTF-8, at most 1 MiB' }
+                value: { type: string }
+                value_base64: { $ref: '#/components/schemas/ValueBase64' }
                 lease: { type: integer, format: int64, minimum: 1, description: the key's new lease; absent for none }
+                ttl_ms: { $ref: '#/components/schemas/KeyTtl' }
             example: { value: world }
+          application/octet-stream:
+            schema: { type: string, format: binary }
       responses:
         '200': { $ref: '#/components/responses/Written' }
         '404': { $ref: '#/components/responses/NoSuchLease' }
@@ -210,7 +248,8 @@ paths:
       security: [{ token: [write, read] }, { session: [write, read] }]
       summary: Add to the number in a key, or append to its value
       description: |
-        The operation is atomic. An absent key counts as 0 or as an empty string.
+        The operation is atomic. An absent key counts as 0 or as an empty string. An existing key keeps its lease and its
+        deadline, so `ttl_ms` applies only if `add` creates the key.
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/IfMatch'
@@ -222,12 +261,14 @@ paths:
             schema:
               type: object
               additionalProperties: false
-              description: exactly one of the fields
+              description: needs exactly one of `add`, `append` and `append_base64`; only `add` takes `ttl_ms`
               minProperties: 1
-              maxProperties: 1
+              maxProperties: 2
               properties:
                 add: { type: integer, format: int64, description: 64-bit integer }
                 append: { type: string }
+                append_base64: { type: string, format: byte, description: 'the bytes to append, in Base64' }
+                ttl_ms: { $ref: '#/components/schemas/KeyTtl' }
             example: { append: '!' }
       responses:
         '200':
@@ -241,6 +282,7 @@ paths:
                 required: [version]
                 properties:
                   value: { type: string, description: the new value }
+                  value_base64: { $ref: '#/components/schemas/ValueBase64' }
                   value_dropped: { $ref: '#/components/schemas/ValueDropped' }
                   version: { type: integer, format: int64 }
         '400': { $ref: '#/components/responses/BadRequest' }
@@ -370,6 +412,7 @@ paths:
                         key: { type: string }
                         version: { type: integer, format: int64 }
                         value: { type: string }
+                        value_base64: { $ref: '#/components/schemas/ValueBase64' }
         '400': { $ref: '#/components/responses/BadRequest' }
         '404': { $ref: '#/components/responses/NoSuchLease' }
         '401': { $ref: '#/components/responses/Unauthorized' }
@@ -461,6 +504,7 @@ paths:
           content:
             application/json:
               schema: { $ref: '#/components/schemas/NodeLog' }
+        '400': { $ref: '#/components/responses/BadRequest' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
         '429': { $ref: '#/components/responses/TooManyRequests' }
@@ -705,6 +749,7 @@ paths:
           content:
             application/json:
               schema: { $ref: '#/components/schemas/ClusterLog' }
+        '400': { $ref: '#/components/responses/BadRequest' }
         '401': { $ref: '#/components/responses/Unauthorized' }
         '403': { $ref: '#/components/responses/Forbidden' }
         '429': { $ref: '#/components/responses/TooManyRequests' }
@@ -1866,9 +1911,24 @@ components:
       properties:
         op: { type: string, enum: [get, put, delete, add, append] }
         key: { type: string, minLength: 1 }
-        value: { type: string, description: 'required for put and append, and not allowed otherwise' }
+        value: { type: string, description: 'only for put and append, which need either this or `value_base64`' }
+        value_base64: { $ref: '#/components/schemas/ValueBase64' }
         by: { type: integer, format: int64, description: 'required for add, and not allowed otherwise' }
         lease: { type: integer, format: int64, minimum: 1, description: only for put }
+        ttl_ms: { $ref: '#/components/schemas/KeyTtl' }
+    ValueBase64:
+      type: string
+      format: byte
+      description: >-
+        The value in Base64, instead of `value`. A response has it if the value is not UTF-8. A request may always use it
+    KeyTtl:
+      type: integer
+      format: int64
+      minimum: 1000
+      maximum: 31536000000
+      description: >-
+        The key is deleted after this many milliseconds: never earlier, and normally at most two seconds later. Only for
+        a put without a lease, and for an add
     ValueDropped:
       type: boolean
       description: >-
@@ -1896,11 +1956,14 @@ components:
       description: Milliseconds since 1970
     KeyValue:
       type: object
-      required: [key, value]
+      description: has either `value` or `value_base64`
+      required: [key]
       properties:
         key: { type: string }
         value: { type: string }
+        value_base64: { $ref: '#/components/schemas/ValueBase64' }
         lease: { type: integer, format: int64, description: present if the key is attached to a lease }
+        remaining_ms: { type: integer, format: int64, minimum: 0, description: present if the key has a time to live }
     KeyChange:
       type: object
       required: [op, key, version]
@@ -1908,6 +1971,7 @@ components:
         op: { type: string, enum: [put, delete] }
         key: { type: string }
         value: { type: string, description: only for put }
+        value_base64: { $ref: '#/components/schemas/ValueBase64' }
         version: { type: integer, format: int64, description: index of the log entry }
     Status:
       type: object
@@ -2029,7 +2093,7 @@ components:
           type: string
           description: >-
             The command as text, such as `put k=v` or `del k`; empty for a no-op. Values over 1 KiB are cut off and end
-            with "…"
+            with "…". A value that is not UTF-8 appears as its size
     NodeLog:
       type: object
       required: [node, last_index, commit_index, last_applied, entries]
@@ -2292,7 +2356,7 @@ components:
         faults_end_in_ms, requests_last_minute, watchers, leases, failed_requests, answered_requests, failing_seconds,
         last_failure_status, leader_unreachable_ms, disk_free_inodes, disk_inodes, memory_rejects_writes, storage_error,
         file_damage, file_damage_repaired, settings_error, open_descriptors, descriptor_limit, resident_memory_bytes,
-        usable_memory_bytes, lost_directory, second_cluster, grpc, peers]
+        usable_memory_bytes, lost_directory, second_cluster, grpc, peers, most_leases_of_one_owner]
       properties:
         node: { $ref: '#/components/schemas/NodeId' }
         version: { type: string }
@@ -2324,6 +2388,7 @@ components:
         requests_last_minute: { $ref: '#/components/schemas/Count' }
         watchers: { $ref: '#/components/schemas/Count' }
         leases: { $ref: '#/components/schemas/Count' }
+        most_leases_of_one_owner: { $ref: '#/components/schemas/Count' }
         failed_requests:
           type: integer
           minimum: 0

@@ -84,6 +84,20 @@ class OpenApi : public ::testing::Test {
     EXPECT_EQ(answer.status, status) << operation.method << " " << target << ": " << answer.body;
   }
 
+  // Sends a request for the operation with this name, such as "GET /keys", and expects a documented response with
+  // status 200.
+  static Answer ExpectOk(const std::string& name, const std::string& target, const std::string& body = "") {
+    const std::vector<Operation>& operations = ServerApiSpec().operations();
+    const auto operation = std::ranges::find(operations, name, &Operation::name);
+    if (operation == operations.end()) {
+      ADD_FAILURE() << name << " is not described";
+      return {};
+    }
+    Answer answer = AskAndCheck(*operation, target, body);
+    EXPECT_EQ(answer.status, 200) << name << " " << target << ": " << answer.body;
+    return answer;
+  }
+
  private:
   static TestCluster* cluster_;
 };
@@ -102,6 +116,47 @@ TEST_F(OpenApi, EveryExampleReturns200AndMatchesTheSpec) {
       return answer.status != 503 || operation.name() != "POST /api/cluster/leader";
     });
     EXPECT_EQ(answer.status, 200) << operation.name() << ": " << answer.body;
+  }
+}
+
+TEST_F(OpenApi, ResponsesWithBinaryValuesMatchTheSpec) {
+  ExpectOk("PUT /keys/{key}", "/keys/binary", R"({"value_base64":"/w=="})");
+  EXPECT_EQ(ExpectOk("POST /keys/{key}", "/keys/binary", R"({"append_base64":"AA=="})").Field("value_base64"), "/wA=");
+  EXPECT_EQ(ExpectOk("GET /keys/{key}", "/keys/binary").Field("value_base64"), "/wA=");
+  EXPECT_NE(ExpectOk("GET /keys", "/keys?prefix=binary").body.find("/wA="), std::string::npos);
+  const Answer transaction =
+      ExpectOk("POST /api/txn", "/api/txn", R"({"then":[{"op":"append","key":"binary","value_base64":"AA=="}]})");
+  EXPECT_NE(transaction.body.find("/wAA"), std::string::npos);
+}
+
+TEST_F(OpenApi, ResponsesWithBareValuesMatchTheSpec) {
+  for (const char* value : {"text", "\xff"}) {
+    ExpectOk("PUT /keys/{key}", "/keys/bare?raw", value);
+    EXPECT_EQ(ExpectOk("GET /keys/{key}", "/keys/bare?raw=true").body, value);
+  }
+  const std::string lease = ExpectOk("POST /api/leases", "/api/leases", R"({"ttl_ms":600000})").Field("id");
+  ExpectOk("PUT /keys/{key}", "/keys/bare?raw=true&lease=" + lease, "text");
+  EXPECT_EQ(ExpectOk("GET /keys/{key}", "/keys/bare").Field("lease"), lease);
+}
+
+TEST_F(OpenApi, ResponsesAboutKeysThatExpireMatchTheSpec) {
+  ExpectOk("PUT /keys/{key}", "/keys/ttl/json", R"({"value":"","ttl_ms":600000})");
+  ExpectOk("PUT /keys/{key}", "/keys/ttl/bare?raw&ttl_ms=600000", "text");
+  ExpectOk("POST /keys/{key}", "/keys/ttl/add", R"({"add":1,"ttl_ms":600000})");
+  ExpectOk("POST /api/txn", "/api/txn", R"({"then":[{"op":"put","key":"ttl/txn","value":"","ttl_ms":600000}]})");
+  for (const std::string key : {"json", "bare", "add", "txn"}) {
+    EXPECT_NE(ExpectOk("GET /keys/{key}", "/keys/ttl/" + key).Field("remaining_ms"), "") << key;
+  }
+}
+
+TEST_F(OpenApi, RepeatedQueryParametersAre400) {
+  for (const Operation& operation : ServerApiSpec().operations()) {
+    const std::string target = TargetOf(operation);
+    const bool has_query = target.find('?') != std::string::npos;
+    const Answer answer = AskNode(operation.method, target + (has_query ? "&" : "?") + "a=1&a=2", operation.body);
+    EXPECT_EQ(answer.status, 400) << operation.name();
+    // An operation without parameters may leave this status to its `default` response.
+    EXPECT_TRUE(!has_query || operation.Describes(400)) << operation.name();
   }
 }
 

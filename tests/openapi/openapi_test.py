@@ -29,11 +29,11 @@ class OpenApi(unittest.TestCase):
             from generated import Client
             from generated.api.keys import delete_key, get_key, put_key
             from generated.api.leases import grant_lease, revoke_lease
-            from generated.models import GrantLeaseBody, PutKeyBody
+            from generated.models import GrantLeaseBody, PutKeyJsonBody
 
             with Client(url) as client:
                 lease = grant_lease.sync(client=client, body=GrantLeaseBody(ttl_ms=600_000)).id
-                put = put_key.sync("a/b", client=client, body=PutKeyBody(value="v", lease=lease))
+                put = put_key.sync("a/b", client=client, body=PutKeyJsonBody(value="v", lease=lease))
                 self.assertEqual(get_key.sync("a/b", client=client).value, "v")
                 deleted = delete_key.sync("a/b", client=client, if_match=f'"{put.version}"')
                 self.assertGreater(deleted.version, put.version)
