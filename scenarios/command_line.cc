@@ -24,12 +24,12 @@ constexpr std::string_view kUsage = R"(example: raftly-scenarios split-brain-201
 usage: raftly-scenarios NAME [--seed N] [--real] [--trace]
        raftly-scenarios --all [--seed N] [--real] [--trace]
 
-Runs a failure with and without the protection that prevents it, and tells what
+Runs a failure with and without the protection that prevents it, and shows what
 happens.
 
-  --all     run all scenarios, and print only their summaries and a table
-  --seed N  choose other election timeouts and latencies (default 1)
-  --real    run on real threads and files; such a run has no story
+  --all     run all scenarios and print only their summaries and a table
+  --seed N  use different election timeouts and latencies (default 1)
+  --real    run on real threads and files (no story is printed)
   --trace   print every event of every run
 
 )";

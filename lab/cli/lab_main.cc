@@ -26,8 +26,8 @@ constexpr const char* kUsage = R"(example: raftly-lab show ack-before-quorum
 usage: raftly-lab COMMAND
 
   list                       list the incidents
-  show NAME|FILE             tell what happens with and without the protection
-  serve [ADDRESS]            serve the lab's page (default: localhost:8000)
+  show NAME|FILE             show what happens with and without the protection
+  serve [ADDRESS]            serve the lab (default: localhost:8000)
   page [--shrink] NAME|FILE  print an HTML file that runs the lab offline
   story [--progress] [NAME|FILE]
                              print the steps and traces of both runs as JSON
@@ -36,18 +36,18 @@ usage: raftly-lab COMMAND
                              print the smallest experiment that still violates
                              the same guarantee
   seeds FIRST[-LAST] [PROTECTION,...]
-                             run seeds of the simulator without these
-                             protections; print one line of JSON for each seed
+                             run simulator seeds without these protections;
+                             print one line of JSON per seed
   test [FLAG...] -- COMMAND  test another Raft library; see test --help
-  check [FILE]               validate a document, and print it with defaults
+  check [FILE]               validate a document and print it with defaults
   catalogue [NAME]           print all incidents, or one, as JSON
   protections                print the protections as JSON
-  grade LESSON [EXERCISE]    show the exercises of a lesson file, or one of them
+  grade LESSON [EXERCISE]    show a lesson file's exercises, or one of them
   grade [--json] LESSON EXERCISE CHOICE...
-                             run an attempt at an exercise, and grade it
+                             run and grade an attempt at an exercise
 
 Without FILE, or with -, the experiment is read from standard input.
---progress prints to standard error how much of the work is done.
+--progress reports progress on standard error.
 
 exit code: 0 no violation, 1 violation found, 2 invalid document or bad usage,
 3 out of memory; for an attempt: 0 solved, 1 not solved, 2 not allowed

@@ -39,14 +39,13 @@ Tests another Raft library with crashes, partitions and late messages. COMMAND
 starts its adapter; docs/other-libraries.md explains how to write one.
 
   --seeds FIRST[-LAST]   run these seeds until one fails (default: 1-200)
-  --keep-going           run all seeds, and group the failures by kind
-  --experiment FILE      repeat a run that an earlier test has saved
+  --keep-going           run all seeds and group failures by kind
+  --experiment FILE      replay a run saved by an earlier test
   --pages DIRECTORY      where to save a failing run (default: raftly-pages)
-  --timeout SECONDS      the real time that one run may take (default: 60)
+  --timeout SECONDS      wall-clock limit for each run (default: 60)
   --shrink-time SECONDS  how long to search for a shorter run (default: 60)
 
-exit code: 0 no violation, 1 violation found, 2 the adapter has failed, or bad
-usage
+exit code: 0 no violation, 1 violation found, 2 adapter failure or bad usage
 )";
 
 constexpr const char* kAdapterMayBeWrong =

@@ -460,27 +460,28 @@ usage: raftly-client [FLAGS] [ADDR[,ADDR...]] COMMAND
 
 ADDR is the address of any node: host:port, :port, http://host:port or
 https://host:port. With several addresses, the client tries the next one if a
-node does not respond. Without ADDR, and only then, the client reads the
+node does not respond. Only if ADDR is omitted does it read the environment
 variables RAFTLY_CLIENT_ADDR (default localhost:8001), RAFTLY_CLIENT_CA and
 RAFTLY_CLIENT_TOKEN_FILE.
 
 Keys:
   put KEY VALUE [-if-version N | -if-absent] [-ttl SECONDS | -lease ID]
-                          set a key; it is deleted after the time of -ttl, or
-                          when the lease ends
+                          set a key; it is deleted after -ttl seconds, or when
+                          the lease ends
   put KEY -stdin [-allow-empty]
-                          the same, with any bytes from standard input, which
-                          must not be empty without -allow-empty
-  get KEY [-stale] [-raw] print a key's value; with -raw, exactly its bytes
+                          set a key to the raw bytes on standard input; empty
+                          input needs -allow-empty
+  get KEY [-stale] [-raw] print a key's value; with -raw, its exact bytes
   delete KEY [-if-version N]
                           delete a key
   delete PREFIX -prefix [-all]
                           delete all keys that begin with PREFIX, in batches; an
                           empty prefix needs -all
   add KEY [N] [-ttl SECONDS]
-                          add N (default 1) to a number; takes the conditions of
-                          put; -ttl applies only if the key is new
-  append KEY TEXT         append TEXT to a value; takes the conditions of put
+                          add N (default 1) to a number; takes the same
+                          conditions as put; -ttl applies only to a new key
+  append KEY TEXT         append TEXT to a value; takes the same conditions as
+                          put
   list [PREFIX] [-limit N] [-after KEY] [-values=false] [-all] [-stale]
                           list keys in byte order: N (default 100), or all in
                           pages of N (default 1000)
@@ -489,26 +490,24 @@ Keys:
                           now, at INDEX, or after the change ID (-json prints
                           ids)
   txn [FILE]              run a transaction: JSON as in POST /api/txn, from FILE
-                          or from standard input
-  import [FILE]           write the keys that list -all -json has printed, from
-                          FILE or from standard input; overwrites keys, deletes
-                          nothing, is not atomic, and makes keys with leases
-                          permanent
+                          or standard input
+  import [FILE]           load the output of list -all -json from FILE or
+                          standard input; overwrites keys, deletes nothing, is
+                          not atomic, and makes leased keys permanent
 
 Leases:
   lock NAME [-ttl SECONDS] [-wait SECONDS] [-close] -- COMMAND...
-                          wait for the lock, and become COMMAND; the lock is
-                          held until COMMAND and, without -close, the programs
-                          that it starts have ended; if the lease (default 10 s)
-                          may be lost, COMMAND gets TERM and then KILL; sets
+                          wait for the lock, then exec COMMAND; the lock is held
+                          until COMMAND and (without -close) the programs it
+                          starts have exited; if the lease (default 10 s) may be
+                          lost, COMMAND gets TERM and then KILL; sets
                           RAFTLY_LOCK_KEY and RAFTLY_LOCK_TOKEN for fencing
-  lease grant SECONDS     create a lease with this time to live, and print its
-                          id
+  lease grant SECONDS     create a lease with this TTL and print its id
   lease keep-alive ID [-once]
                           renew a lease until Ctrl-C, or once; exits with 1 as
                           soon as the lease has ended or may have expired
-  lease show ID           print the remaining time and the keys of a lease
-  lease revoke ID         end a lease, and delete its keys
+  lease show ID           print a lease's remaining time and its keys
+  lease revoke ID         end a lease and delete its keys
 
 The cluster:
   status                  print the status of the first node that responds
@@ -528,19 +527,19 @@ The cluster:
   leader [ID]             transfer leadership to voter ID, or to one that the
                           leader chooses
 
-Put the flags in brackets above and -idempotency-key after the command. The
-other flags may also stand before it. Words after -- are never flags.
+The bracketed flags above and -idempotency-key go after the command. The other
+flags can also go before it. Words after -- are never flags.
   -json                   print each result as one line of JSON, and errors as
                           JSON on standard error
   -deadline SECONDS       how long to retry a request (default 10, but only 1 if
                           no server is reachable)
-  -idempotency-key K      key of a write (default: random); repeating a write
-                          with the same key executes it only once
-  -ca FILE                for https://: certificate authorities to trust in
-                          addition to those of this machine
-  -token-file FILE        file with the token, if the server requires one
+  -idempotency-key K      idempotency key for a write (default: random); a write
+                          repeated with the same key runs only once
+  -ca FILE                for https://: CA certificates to trust in addition to
+                          the system's
+  -token-file FILE        file containing the token, if the server needs one
   -allow-plaintext-token  send the token to other machines even without
-                          https://, where the network can read it
+                          https://, exposing it on the network
   -version                as the first argument: print the version
 
 exit status
@@ -554,7 +553,7 @@ exit status
   6   the token is missing or unknown, or its role does not permit the request
   7   health: the cluster is degraded
   8   health: the cluster has a critical problem
-  75  lock: the lock was still held after the time of -wait
+  75  lock: the lock was still held when -wait ran out
 )";
 
 absl::StatusOr<std::string> ClientUsage(const std::string& command) {
