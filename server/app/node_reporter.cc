@@ -49,7 +49,7 @@ HistoryEvent TermBegan(Term term, const NodeId& candidate) {
 HistoryEvent LeaderElectedIn(Term term, const NodeId& leader) {
   return {.type = "leader_elected",
           .node = leader,
-          .text = absl::StrCat(leader, " became the leader of term ", term.value, "."),
+          .text = absl::StrCat(leader, " became leader in term ", term.value, "."),
           .term = term.value};
 }
 
@@ -58,8 +58,8 @@ std::optional<HistoryEvent> DescribeForHistory(const NodeId& self, const CoreEve
   if (const auto* role = std::get_if<RoleChanged>(&event)) {
     if (role->to == Role::kLeader) return LeaderElectedIn(role->term, self);
     if (role->from != Role::kLeader) return std::nullopt;
-    return {{"leader_stepped_down", self,
-             absl::StrCat(self, " stopped being the leader: ", std::string(ToString(role->reason)), ".")}};
+    return {
+        {"leader_stepped_down", self, absl::StrCat(self, " stepped down: ", std::string(ToString(role->reason)), ".")}};
   }
   if (const auto* election = std::get_if<ElectionStarted>(&event); election && election->role == Role::kCandidate)
     return TermBegan(election->term, self);
@@ -77,7 +77,7 @@ std::optional<HistoryEvent> DescribeForHistory(const NodeId& self, const CoreEve
   }
   if (const auto* truncated = std::get_if<LogTruncated>(&event)) {
     return {{"log_truncated", self,
-             absl::StrCat(self, " discarded its uncommitted entries from index ", truncated->from.value, " on.")}};
+             absl::StrCat(self, " discarded its uncommitted entries from index ", truncated->from.value, " onward.")}};
   }
   return std::nullopt;
 }
@@ -102,7 +102,7 @@ NodeReporter::NodeReporter(const Options& options, const Credentials& credential
       sampled_(Read(SteadyNow(), {})),
       sample_timestamp_ms_(CurrentSampleTimestamp()) {
   readings_.push_back(sampled_);
-  Record({"node_started", options.id, absl::StrCat(options.id, " started with version ", RAFTLY_VERSION, ".")});
+  Record({"node_started", options.id, absl::StrCat(options.id, " started, running version ", RAFTLY_VERSION, ".")});
 }
 
 void NodeReporter::Record(HistoryEvent event) { api_.history().Add(SteadyNow(), std::move(event)); }

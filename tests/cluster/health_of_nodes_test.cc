@@ -148,7 +148,7 @@ TEST(NodeHealth, FollowerWithASlowAndThenStalledDiskLags) {
   WriteFile(control, "600000 node3");
   ASSERT_EQ(cluster.Put(1, "key", "value").status, 200);
   const auto health = AwaitProblems(cluster, 2, {"disk_slow node3", "lagging node3"});
-  EXPECT_THAT(ProblemField(health, "disk_slow", "evidence"), HasSubstr("has completed no write for"));
+  EXPECT_THAT(ProblemField(health, "disk_slow", "evidence"), HasSubstr("has not completed a write for"));
   EXPECT_THAT(ProblemField(health, "lagging", "evidence"), HasSubstr("behind; one more failure stops all writes"));
   EXPECT_EQ(health["nodes"][2]["acknowledging"], true);
 

@@ -235,8 +235,8 @@ TEST(Health, SuspendedNodeIsUnreachableAndStaysInTheHistoryAfterItRecovers) {
   cluster.Signal(1, SIGCONT);
   AwaitProblems(cluster, 2, {});
   EXPECT_EQ(AwaitEvent(cluster, 1, "problem_began", "node1", "node1 has not answered")["severity"], "warning");
-  AwaitEvent(cluster, 1, "problem_ended", "node1", "ended after");
-  AwaitEvent(cluster, 3, "leader_stepped_down", "node1", "node1 stopped being the leader");
+  AwaitEvent(cluster, 1, "problem_ended", "node1", "Resolved after");
+  AwaitEvent(cluster, 3, "leader_stepped_down", "node1", "node1 stepped down");
   AwaitEvent(cluster, 3, "node_started", "node2", "node2 started");
   const std::string future = std::to_string(later["timestamp"].get<int64_t>() + 3'600'000);
   EXPECT_THAT(GetJson(cluster, 1, "/api/cluster/history?since=" + future)["events"], IsEmpty());
@@ -281,7 +281,7 @@ TEST(Health, RunningNodesWithoutALeaderReportNoLeader) {
 
   const json health = AwaitProblems(cluster, 3, {"no_leader", "fault_injected"});
   EXPECT_EQ(health["summary"], "The cluster cannot accept writes.");
-  EXPECT_THAT(ProblemField(health, "fault_injected", "evidence"), HasSubstr("until somebody removes them"));
+  EXPECT_THAT(ProblemField(health, "fault_injected", "evidence"), HasSubstr("until removed"));
 }
 
 TEST(Health, NodeThatReplicatesButRejectsHttpRequestsHasNoReport) {

@@ -20,11 +20,11 @@ constexpr size_t kMaxReportedFaults = 8;
 }  // namespace
 
 HistoryEvent ToHistoryEvent(const FaultEvent& event) {
-  const auto text = [&](const std::string& what) { return absl::StrCat("A fault ", what, ": ", event.effect, "."); };
-  if (event.kind == FaultEvent::Kind::kRemoved) return {.type = "fault_removed", .text = text("was removed")};
-  if (event.kind == FaultEvent::Kind::kExpired) return {.type = "fault_expired", .text = text("has expired")};
+  const auto text = [&](const std::string& what) { return absl::StrCat("Fault ", what, ": ", event.effect, "."); };
+  if (event.kind == FaultEvent::Kind::kRemoved) return {.type = "fault_removed", .text = text("removed")};
+  if (event.kind == FaultEvent::Kind::kExpired) return {.type = "fault_expired", .text = text("expired")};
   const std::string how_long = event.lifetime ? " for " + ReadableDuration(event.lifetime->count()) : "";
-  return {.type = "fault_injected", .text = text("was injected" + how_long), .severity = Severity::kWarning};
+  return {.type = "fault_injected", .text = text("injected" + how_long), .severity = Severity::kWarning};
 }
 
 absl::StatusOr<std::vector<std::string>> InjectedFaults::Install(const std::vector<Rule>& rules,

@@ -263,7 +263,7 @@ class Assessment {
     if (health_.leader_id.empty() && Surplus(&MemberHealth::reachable) < 0) {
       problem.title = self + " cannot reach a majority";
       health_.summary = absl::StrCat(problem.title, ", so writes through ", self, " fail.");
-      problem.evidence = absl::StrCat(self, " has no leader, and reaches only ",
+      problem.evidence = absl::StrCat(self, " has no leader and can reach only ",
                                       Count(seen_.configuration.voters, &MemberHealth::reachable), " of ",
                                       health_.voters, " voters; a majority is ", needed, ".");
       problem.action = absl::StrCat("Ask another node for the cluster's health. If that node has a leader, ", self,
@@ -367,7 +367,7 @@ class Assessment {
     const NodeObservation& observation = ObservationOf(member.id);
     HealthProblem problem{.kind = "no_report", .node = member.id, .docs = kNetworkDocs};
     problem.title = absl::StrCat(seen_.self, " cannot check ", member.id);
-    problem.evidence = absl::StrCat(member.id, member.acknowledging ? " takes part in replication" : " is running",
+    problem.evidence = absl::StrCat(member.id, member.acknowledging ? " is replicating" : " is running",
                                     observation.rejected ? ", but rejects" : ", but does not answer",
                                     " HTTP requests from ", seen_.self, Parenthesized(observation.error), ".");
     problem.action = observation.rejected
@@ -399,8 +399,8 @@ class Assessment {
     return {.kind = "lagging",
             .node = member.id,
             .title = member.id + " lags behind",
-            .evidence = absl::StrCat(member.id, " lacks entries that were committed more than ",
-                                     ReadableDuration(kMaxLagMs), " ago", Consequences(member)),
+            .evidence = absl::StrCat(member.id, " is missing entries committed more than ", ReadableDuration(kMaxLagMs),
+                                     " ago", Consequences(member)),
             .action = absl::StrCat("Wait if ", member.id, " has just started or joined. If the lag does not shrink, ",
                                    "check its disk, its network and its load."),
             .docs = kNetworkDocs};

@@ -39,7 +39,7 @@ std::optional<HealthProblem> CheckVoters(const Configuration& configuration) {
   return HealthProblem{.kind = "two_voters",
                        .title = "the cluster has only two voters",
                        .evidence = absl::StrCat("Every write needs both ", absl::StrJoin(configuration.voters, " and "),
-                                                ", so the cluster survives no failure."),
+                                                ", so the cluster cannot tolerate a failure."),
                        .action = "Add a third voter.",
                        .docs = "docs/operations/members.md#add-a-node"};
 }
@@ -54,7 +54,7 @@ std::optional<HealthProblem> CheckLeases(const Reports& reports) {
       .title = "an application is running out of leases",
       .evidence =
           absl::StrCat("The tokens with one set of prefixes, or the clients without any, hold ", leases, " of their ",
-                       kMaxLeasesPerOwner, " leases. At that limit they can take no lease and no lock."),
+                       kMaxLeasesPerOwner, " leases. At that limit they cannot take new leases or locks."),
       .action = "Let the application write keys with `ttl_ms`, instead of taking a lease for each write.",
       .docs = "docs/api.md#keys-that-expire"};
 }
@@ -93,9 +93,9 @@ std::optional<HealthProblem> CheckFaults(const Reports& reports) {
   return HealthProblem{
       .kind = "fault_injected",
       .title = distinct.size() == 1 ? "a network fault was injected" : "network faults were injected",
-      .evidence = absl::StrCat(
-          "Injected faults are active: ", absl::StrJoin(listed, "; "), ". ",
-          permanent ? "They stay until somebody removes them." : "They expire in " + ReadableDuration(end_in_ms) + "."),
+      .evidence =
+          absl::StrCat("Injected faults are active: ", absl::StrJoin(listed, "; "), ". ",
+                       permanent ? "They stay until removed." : "They expire in " + ReadableDuration(end_in_ms) + "."),
       .action = "If nobody is testing this cluster, remove the faults with `POST /api/cluster/chaos/heal`.",
       .docs = kFaultDocs};
 }

@@ -168,7 +168,7 @@ void HealthMonitor::RecordChanges(const ClusterHealth& health) {
     const std::string lasted = ReadableDuration(health.timestamp_ms - ended.since_ms);
     dependencies_.history.Add(now, {.type = "problem_ended",
                                     .node = ended.node,
-                                    .text = absl::StrCat("The problem \"", ended.title, "\" ended after ", lasted, "."),
+                                    .text = absl::StrCat("Resolved after ", lasted, ": ", ended.title, "."),
                                     .kind = ended.kind});
   }
 }

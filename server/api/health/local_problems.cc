@@ -77,7 +77,7 @@ Finding CheckStorage(const NodeReport& report) {
       .severity = Severity::kCritical,
       .node = report.id,
       .title = report.id + " has lost its storage",
-      .evidence = absl::StrCat("Writes of ", report.id, " would not survive a restart, so it has stopped taking part (",
+      .evidence = absl::StrCat("Writes on ", report.id, " would not survive a restart, so it has stopped taking part (",
                                report.files.storage_error, ")."),
       .action = absl::StrCat("Put the data directory back, make it writable, and restart ", report.id,
                              ". If the directory is gone, replace the member. If no other node has the data, first ",
@@ -135,7 +135,7 @@ Finding CheckDescriptors(const NodeReport& report) {
       .severity = none_left ? Severity::kCritical : Severity::kWarning,
       .title = absl::StrCat(report.id, none_left ? " has no" : " has few", " file descriptors left"),
       .evidence = absl::StrCat(report.id, " uses ", process.open_descriptors, " of ", process.descriptor_limit,
-                               " file descriptors. Without a free one, it accepts no connections."),
+                               " file descriptors. If they run out, it cannot accept connections."),
       .action = "Raise `ulimit -n` or `LimitNOFILE`, or find the clients that keep many connections open.",
       .docs = "docs/operations/monitor.md#limits-of-the-process"};
 }
@@ -148,7 +148,7 @@ Finding CheckProcessMemory(const NodeReport& report) {
   return HealthProblem{
       .kind = "machine_memory_low",
       .title = report.id + " may run out of memory",
-      .evidence = absl::StrCat("The process of ", report.id, " uses ", ReadableSize(process.resident_bytes), " of the ",
+      .evidence = absl::StrCat(report.id, " is using ", ReadableSize(process.resident_bytes), " of the ",
                                ReadableSize(process.usable_bytes), " that its machine or control group has.",
                                data_too_large ? " A start needs several times the size of the data, which is " +
                                                     ReadableSize(report.memory.bytes) + "."
@@ -165,9 +165,9 @@ Finding CheckDiskSpeed(const NodeReport& report, Duration election_timeout, int6
       .kind = "disk_slow",
       .since_ms = now_ms - disk.stalled_ms,
       .title = absl::StrCat("the disk of ", report.id, stalled ? " is stalled" : " is slow"),
-      .evidence = stalled ? absl::StrCat("The disk of ", report.id, " has completed no write for ",
+      .evidence = stalled ? absl::StrCat(report.id, "'s disk has not completed a write for ",
                                          ReadableDuration(disk.stalled_ms), ".")
-                          : absl::StrCat(report.id, " needs ", disk.mean_sync_ms, " ms on average to sync its log."),
+                          : absl::StrCat(report.id, " takes ", disk.mean_sync_ms, " ms on average to sync its log."),
       .action = "Check the disk with `dmesg` and `smartctl`, and look for other programs that write to it.",
       .docs = "docs/operations/disks.md#a-slow-disk"};
 }
@@ -178,7 +178,7 @@ Finding CheckMemory(const NodeReport& report) {
   return HealthProblem{
       .kind = "memory_nearly_full",
       .title = absl::StrCat(report.id, " is close to its memory limit"),
-      .evidence = absl::StrCat("The data of ", report.id, " needs ", ReadableSize(memory.bytes), " of the permitted ",
+      .evidence = absl::StrCat(report.id, "'s data uses ", ReadableSize(memory.bytes), " of the permitted ",
                                ReadableSize(memory.limit), ". Writes that would exceed the limit are rejected."),
       .action = "Delete keys, or raise `-memory-limit-mib`.",
       .docs = "docs/configuration.md#memory"};
@@ -251,7 +251,7 @@ Finding CheckState(const NodeReport& report) {
       .kind = "state_corrupt",
       .severity = Severity::kCritical,
       .title = absl::StrCat("the data of ", report.id, " is corrupt"),
-      .evidence = report.id + " has found corrupt data. It may have served wrong values, and now rejects reads.",
+      .evidence = report.id + " found corrupt data. It may have served wrong values, and now rejects reads.",
       .action = "The node repairs itself with a snapshot from the leader. Test the memory of its machine.",
       .docs = "docs/operations/corruption.md#a-corrupt-state"};
 }

@@ -48,7 +48,7 @@ function unrecordedProblems(recorded: readonly HistoryEvent[], seen: readonly Se
     const about = { node_id: node, kind, reported_by: [] };
     const began: HistoryEvent = { ...about, timestamp: foundAt, type: "problem_began", severity, text: evidence };
     if (!endedAt) return [began];
-    const text = `The problem "${title}" ended.`;
+    const text = `Resolved: ${title}.`;
     return [began, { ...about, timestamp: endedAt, type: "problem_ended", severity: "info", text }];
   });
 }
