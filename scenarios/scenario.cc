@@ -31,7 +31,7 @@ constexpr size_t kEvidenceShown = 3;
 // A story repeats the beginning of an earlier one if that is shorter than this.
 constexpr size_t kMinSkippedSteps = 3;
 constexpr const char* kWhatPassMeans =
-    "The scenario passes if this does no harm to Raftly, but does harm as soon as a protection is switched off.";
+    "The scenario passes if Raftly is unharmed with its protections on, and harmed with one switched off.";
 
 struct ScenarioResult {
   std::vector<std::pair<std::string, std::string>> summary;
@@ -156,15 +156,15 @@ std::string StoryText(const Story& story, const Story& told = {}) {
   const auto first = std::ranges::mismatch(story.steps, told.steps, {}, &StoryStep::text, &StoryStep::text).in1;
   const auto shared = static_cast<size_t>(first - story.steps.begin());
   if (shared < kMinSkippedSteps) return StepsText(story, 0, story.steps.size()) + "\n";
-  return absl::StrCat("            The run begins like the first one.\n", StepsText(story, shared, story.steps.size()),
+  return absl::StrCat("            This run starts like the first one.\n", StepsText(story, shared, story.steps.size()),
                       "\n");
 }
 
 std::string ProtectedRunText(const std::vector<std::string>& protections, const ScenarioResult& result) {
   const std::string outcome =
       NothingLost(result) ? absl::StrCat("All ", result.confirmed,
-                                         " confirmed writes are in every log, and no client has got a wrong answer.")
-                          : "The run has failed; the reasons follow the summary.";
+                                         " confirmed writes are in every log, and no client got a wrong answer.")
+                          : "The run failed; the reasons follow the summary.";
   return absl::StrCat(Heading((protections.size() == 1 ? "With the protection: " : "With the protections: ") +
                               ProtectionWords(protections)),
                       StoryText(result.story), Wrapped("  Outcome: ", outcome));

@@ -92,7 +92,7 @@ class ClientNarrator {
                                 narration.view.node(node).leads() && !narration.view.node(node).paused &&
                                 narration.view.node(node).voters.size() > 1 &&
                                 ProtectionsOf(narration.experiment).quorum_commit && !IsForeignRun(narration.events);
-    step.text.Add(absl::StrCat(ResponderOf(call), needs_majority ? " does not answer yet: it waits for a majority."
+    step.text.Add(absl::StrCat(ResponderOf(call), needs_majority ? " does not answer yet: it is waiting for a majority."
                                                                  : " does not answer yet."));
     if (IsRead(call)) return;
     Expected& expected = expected_[call.Get(field::kKey)];
@@ -117,7 +117,7 @@ class ClientNarrator {
     step.variant = absl::StrCat(IsRead(call) ? "read " : "write ", outcome);
     // If other steps lie between call and answer, the sentence must say which request it is about.
     const std::string about =
-        at_once ? "" : absl::StrCat(" to ", RequestOf(call), " of client ", call.Get(field::kClient));
+        at_once ? "" : absl::StrCat(" to ", RequestOf(call), " from client ", call.Get(field::kClient));
     if (outcome != "ok") {
       TellFailure(step, call, answer, about);
     } else if (IsRead(call)) {

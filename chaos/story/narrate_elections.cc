@@ -41,7 +41,7 @@ std::string PlainReason(RoleReason why) {
       {RoleReason::kCorruptData, "its data is corrupt"},
       {RoleReason::kRemoved, "it is no longer a voter"},
       {RoleReason::kClusterFound, "it has learned that a cluster exists"},
-      {RoleReason::kLeaderFound, "it has found another leader"},
+      {RoleReason::kLeaderFound, "it found another leader"},
       {RoleReason::kLeadershipTransfer, "it was asked to"},
   };
   for (const auto& [reason, words] : kWords) {
@@ -212,13 +212,13 @@ class ElectionNarrator {
     }
     step.text.Add(absl::StrCat(winner.id, " is elected leader of term ", winner.term,
                                voters.empty()       ? ""
-                               : voters.size() == 1 ? ", with the vote of "
-                                                    : ", with the votes of ",
+                               : voters.size() == 1 ? " with a vote from "
+                                                    : " with votes from ",
                                JoinWithAnd(voters), "."));
     if (!problem.empty()) step.text.Add(problem);
     for (const NodeView& other : narration.view.nodes()) {
       if (!other.leads() || other.term >= winner.term) continue;
-      step.text.Add(other.id, "$ still believes that it leads.", "$ still believe that they lead.");
+      step.text.Add(other.id, "$ still thinks it is the leader.", "$ still think they are the leader.");
     }
   }
 
@@ -237,8 +237,8 @@ class ElectionNarrator {
     DraftStep& step = narration.Begin("step_down", event);
     if (why) step.variant = absl::StrCat(static_cast<int>(*why));
     step.tally = {"a leader steps down", "$ leaders step down"};
-    step.text.Add(absl::StrCat(event.Get(field::kNode), " steps down as leader", reason.empty() ? "" : ", because ",
-                               reason, "."));
+    step.text.Add(
+        absl::StrCat(event.Get(field::kNode), " steps down as leader", reason.empty() ? "" : " because ", reason, "."));
   }
 
   std::map<bool, Failures> failures_;                               // key: true for pre-votes

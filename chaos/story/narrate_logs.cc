@@ -59,9 +59,9 @@ void NarrateTruncation(Narration& narration, const TraceEvent& event) {
     step.text.Add(node, absl::StrCat("$ deletes ", writes, "."), absl::StrCat("$ delete ", writes, "."));
     return TellConsequence(narration, step, node);
   }
-  const std::string why = leader.empty() ? "the leader's snapshot" : absl::StrCat("the log of the leader ", leader);
-  step.text.Add(node, absl::StrCat("$ deletes ", writes, ", because its log must match ", why, "."),
-                absl::StrCat("$ delete ", writes, ", because their logs must match ", why, "."));
+  const std::string why = leader.empty() ? "the leader's snapshot" : absl::StrCat("leader ", leader, "'s log");
+  step.text.Add(node, absl::StrCat("$ deletes ", writes, " to match ", why, "."),
+                absl::StrCat("$ delete ", writes, " to match ", why, "."));
   // Do not call the deletion harmless if a random run has a later violation, because the deletion may be its cause.
   const bool fails_later = narration.experiment.swarm &&
                            std::ranges::count(narration.After(event), EventType::kFinding, &TraceEvent::type) > 0;
@@ -95,8 +95,7 @@ void NarrateRecovery(Narration& narration, const TraceEvent& event) {
     step.text.Add(step.damage);
   }
   if (const std::string writes = NamesOfWrites(missing); !writes.empty()) {
-    step.text.Add(node.id, absl::StrCat("$ no longer has ", writes, "."),
-                  absl::StrCat("$ no longer have ", writes, "."));
+    step.text.Add(node.id, absl::StrCat("$ has lost ", writes, "."), absl::StrCat("$ have lost ", writes, "."));
   } else if (forgot_vote) {
     const std::string rest = absl::StrCat(" vote for ", change.old_vote, " in term ", change.old_term, ".");
     step.text.Add(node.id, "$ has forgotten its" + rest, "$ have forgotten their" + rest);

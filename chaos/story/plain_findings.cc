@@ -28,10 +28,10 @@ const char* PlainWordsFor(const Violation& violation) {
       return "{other} and {node} are both leaders of term {term}. They can commit different writes at the same place "
              "in the log.";
     case Violation::kTermForgotten:
-      return "{node} had voted in term {term}, but has forgotten that in its restart. It could vote again in the same "
+      return "{node} voted in term {term}, then restarted and forgot. It could vote again in the same "
              "term, and help to elect a second leader.";
     case Violation::kVoteForgotten:
-      return "{node} had voted for {other} in term {term}, but has forgotten that in its restart. It could vote again "
+      return "{node} voted for {other} in term {term}, then restarted and forgot. It could vote again "
              "in the same term, and help to elect a second leader.";
     case Violation::kDurableEntryLost:
       return "{node} had reported that {entry} was safe on its disk, but no longer has that entry after its restart. A "
@@ -201,8 +201,8 @@ void ExplainHistory(Finding& finding, const TraceEvents& events) {
   const TracedOperation* other = nullptr;
   if ((other = MissedWrite(operations, *last)) != nullptr) {
     finding.headline =
-        absl::StrCat(client, " has got an answer that is based on outdated data. The answer ignores ",
-                     RequestOf(*other->call), ", which was confirmed before the client sent its request.");
+        absl::StrCat(client, " got an answer based on outdated data. The answer ignores ", RequestOf(*other->call),
+                     ", which was confirmed before the client sent its request.");
     if (!last->is_read() && VersionSeenBy(*last) > 0u) {
       absl::StrAppend(&finding.headline, " The node saw version ", *VersionSeenBy(*last), " of ",
                       last->call->Get(field::kKey), ", but that write had created version ",
@@ -213,7 +213,7 @@ void ExplainHistory(Finding& finding, const TraceEvents& events) {
                                     " both required the same version of the key, and both got an OK. Each of them "
                                     "changes the version, so one of them had to fail.");
   } else {
-    finding.headline = absl::StrCat(client, " has got an impossible answer to ", RequestOf(*last->call),
+    finding.headline = absl::StrCat(client, " got an impossible answer to ", RequestOf(*last->call),
                                     ". A single server could not have given that answer, in whichever order it had "
                                     "handled the requests that overlap in time.");
     return;

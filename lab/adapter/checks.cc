@@ -51,7 +51,7 @@ void RuleChecker::OnVote(const ReportedNode& node, bool restarted) {
   } else if (!candidate.empty() && (node.term < term || (node.term == term && node.vote.empty()))) {
     Report(Rule::kOneVote,
            absl::StrCat(node.id, " has forgotten ", node.term < term ? "its term and " : "", "its vote for ", candidate,
-                        " in term ", term, restarted ? " in its restart" : "",
+                        " in term ", term, restarted ? " after a restart" : "",
                         ". It could vote again in that term, and help to elect a second leader."));
   } else if (!node.vote.empty()) {
     term = node.term;
@@ -67,7 +67,7 @@ void RuleChecker::OnRestart(const ReportedNode& node, const WholeLog& before) {
     if (!entry || entry->term != node.term || node.At(index) == entry) continue;
     return Report(Rule::kStoredLog,
                   absl::StrCat(node.id, " had stored ", NameOf(entry->command), " at index ", index,
-                               ", but has lost it in its restart. A leader relies on stored entries when it commits."),
+                               ", but lost it in a restart. A leader relies on stored entries when it commits."),
                   entry->command);
   }
 }

@@ -84,8 +84,8 @@ std::string ProtectionWords(const std::vector<std::string>& names) {
 
 std::string LogLegend() {
   return Wrapped("",
-                 "Logs: [2 k=v] is a committed entry of term 2, (2 k=v) is not committed yet, and [2] is the empty "
-                 "entry of a new leader. *k=v* is the write to watch, and ! marks damage.");
+                 "Logs: [2 k=v] is a committed entry from term 2, (2 k=v) is not committed yet, and [2] is a new "
+                 "leader's empty entry. *k=v* is the write to watch, and ! marks damage.");
 }
 
 std::string StepsText(const Story& story, size_t begin, size_t end) {

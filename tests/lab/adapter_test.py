@@ -102,7 +102,7 @@ class Violations(LabTest):
                 output = self.lab(1, [*PLAIN_RAFT, "--bug", bug], "--seeds", "1-200", *FULLY_SHRUNK)
                 self.assertIn(words, output)
                 self.assertLessEqual(len(re.findall(r"^ +\d+ ms ", self.output, re.MULTILINE)), 12, self.output)
-                self.assertNotRegex(output, "waits for a majority|disk|harmless|not deterministic")
+                self.assertNotRegex(output, "waiting for a majority|disk|harmless|not deterministic")
                 self.assert_fits_terminal()
 
     def test_remaining_checks_find_their_defects(self):
@@ -119,7 +119,7 @@ class Violations(LabTest):
             "LosesWriteInSnapshot": "which lacks the",
             "RepeatsSnapshot": "100 times, and does not catch up",
             "NeverRejoins": "ms since all faults ended. The last message of the leader",
-            "LosesLastEntry": "has lost it in its restart",
+            "LosesLastEntry": "lost it in a restart",
             "LoadsSnapshotSilently": "it applies a later entry without having applied this one",
         }
         # The first leader is cut off with a write, and later needs a snapshot. The second leader restarts.

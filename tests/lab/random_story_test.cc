@@ -90,7 +90,7 @@ TEST_P(ShrunkSeed, HasAShortStoryThatEndsWithWhatWentWrong) {
 INSTANTIATE_TEST_SUITE_P(Protections, ShrunkSeed,
                          ::testing::Values(ExpectedStory{{"election_restriction"}, "has become leader without", 4},
                                            ExpectedStory{{"one_vote_per_term"}, "has voted twice", 4},
-                                           ExpectedStory{{"vote_persistence"}, "has forgotten that in its restart", 0},
+                                           ExpectedStory{{"vote_persistence"}, "then restarted and forgot", 0},
                                            ExpectedStory{{"quorum_commit"}, "Without a majority", 0},
                                            ExpectedStory{{"joint_consensus"}, "Two lists of members", 0, "disjoint"},
                                            ExpectedStory{{"deduplication"}, "twice", 4}),
@@ -175,7 +175,7 @@ std::string ExplainEmptyRead(const char* between) {
 
 TEST(PlainFindings, AReadIsCalledOutdatedOnlyIfNoDeletionCanExplainIt) {
   EXPECT_THAT(ExplainEmptyRead("get"), HasSubstr("The answer ignores the write k=v1"));
-  EXPECT_THAT(ExplainEmptyRead("delete"), HasSubstr("Client 2 has got an impossible answer to the read of k."));
+  EXPECT_THAT(ExplainEmptyRead("delete"), HasSubstr("Client 2 got an impossible answer to the read of k."));
 }
 
 test::RunResult RunProgram(const char* name, std::vector<std::string> arguments) {

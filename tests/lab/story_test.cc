@@ -43,11 +43,11 @@ TEST(Story, TellsWhyTheWriteVanished) {
       ElementsAre(
           "n3 is elected leader of term 1.", "The network cuts n3 off from the other nodes.",
           "Client 1 sends the write order-17=paid to n3. n3 answers OK, although only n3 has this write: 1 of 3 nodes.",
-          "n2 is elected leader of term 2, with the vote of n1. n2 does not have the confirmed write "
-          "order-17=paid. n3 still believes that it leads.",
+          "n2 is elected leader of term 2 with a vote from n1. n2 does not have the confirmed write "
+          "order-17=paid. n3 still thinks it is the leader.",
           "Client 2 asks n2 for order-17. n2 answers \"not found\", although the confirmed value is \"paid\".",
-          "The network is repaired.", "n3 steps down as leader, because it learns that n2 was elected in term 2.",
-          "n3 deletes order-17=paid, because its log must match the log of the leader n2. The confirmed write "
+          "The network is repaired.", "n3 steps down as leader because it learns that n2 was elected in term 2.",
+          "n3 deletes order-17=paid to match leader n2's log. The confirmed write "
           "order-17=paid is gone."));
   EXPECT_EQ(story.outcome, "The confirmed write order-17=paid is gone.");
 }
@@ -140,7 +140,7 @@ TEST(Story, DoesNotAttributeTheCopiesOfADeposedLeaderToTheNewOne) {
       "format": 1, "nodes": 5, "seed": 1, "duration_ms": 1600, "off": ["check_quorum"], "actions": [
       {"at_ms": 600, "do": "partition", "nodes": ["L", "F1"]},
       {"at_ms": 1400, "do": "put", "node": "L", "key": "k", "value": "1"}]}})");
-  EXPECT_THAT(StepTexts(runs.on.story), Contains(HasSubstr("still believes that it leads")));
+  EXPECT_THAT(StepTexts(runs.on.story), Contains(HasSubstr("still thinks it is the leader")));
   EXPECT_THAT(StepTexts(runs.on.story), Not(Contains(HasSubstr("copies"))));
 }
 

@@ -141,7 +141,7 @@ TEST(Scenarios, EveryRunWithoutAProtectionWatchesTheWriteThatAReadMisses) {
     for (size_t i = 1; i < parts.size(); ++i) {
       const std::string story = absl::StrJoin(absl::StrSplit(parts[i], absl::ByAnyChar(" \n"), absl::SkipEmpty()), " ");
       // The marked write may appear only in the beginning that this run shares with the first one.
-      const bool shares = story.find("begins like the first one") != std::string::npos;
+      const bool shares = story.find("starts like the first one") != std::string::npos;
       const std::string told = shares ? story + parts[0].substr(parts[0].find("---- With")) : story;
       const size_t mark = told.find('*');
       ASSERT_NE(mark, std::string::npos) << parts[i];

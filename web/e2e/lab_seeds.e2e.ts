@@ -31,18 +31,18 @@ it("finds the same seed as the native program for its first choice, shrinks it, 
   await lab.press("Run 1,000 seeds");
   await page.getByText(`raftly-sim --seed ${seed} --trace --without vote_persistence`).waitFor();
   await lab.waitForStory();
-  await lab.region("Damage").getByText("has forgotten that in its restart").first().waitFor();
-  await expect.poll(() => lab.region("Damage").getByText("has forgotten that in its restart").count()).toBe(1);
+  await lab.region("Damage").getByText("then restarted and forgot").first().waitFor();
+  await expect.poll(() => lab.region("Damage").getByText("then restarted and forgot").count()).toBe(1);
   await expect.poll(countPassed).toBe(seed - 1);
   await expect.poll(() => figure("Shrinking", "Reads and writes")).toMatch(/^[1-9]\d* → 0$/);
   const steps = lab.region("This run").getByRole("listitem");
   await expect.poll(() => steps.count()).toBeLessThanOrEqual(20);
-  await expect.poll(() => steps.last().innerText()).toContain("has forgotten that in its restart");
+  await expect.poll(() => steps.last().innerText()).toContain("then restarted and forgot");
   await expect.poll(() => violations(page)).toEqual([]);
 
   await lab.copy("Copy the link");
   await page.goto(await eventually("the link", () => lab.clipboard()));
-  await expect.poll(() => lab.outcome("off").innerText()).toContain("has forgotten that in its restart");
+  await expect.poll(() => lab.outcome("off").innerText()).toContain("then restarted and forgot");
   await expect.poll(() => lab.outcome("on").innerText()).toContain("No guarantee is violated");
 });
 
