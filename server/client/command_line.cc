@@ -460,9 +460,9 @@ usage: raftly-client [FLAGS] [ADDR[,ADDR...]] COMMAND
 
 ADDR is the address of any node: host:port, :port, http://host:port or
 https://host:port. With several addresses, the client tries the next one if a
-node does not respond. Only if ADDR is omitted does it read the environment
-variables RAFTLY_CLIENT_ADDR (default localhost:8001), RAFTLY_CLIENT_CA and
-RAFTLY_CLIENT_TOKEN_FILE.
+node does not respond. The variables RAFTLY_CLIENT_ADDR (default
+localhost:8001), RAFTLY_CLIENT_CA and RAFTLY_CLIENT_TOKEN_FILE are read only if
+ADDR is omitted.
 
 Keys:
   put KEY VALUE [-if-version N | -if-absent] [-ttl SECONDS | -lease ID]
@@ -480,8 +480,7 @@ Keys:
   add KEY [N] [-ttl SECONDS]
                           add N (default 1) to a number; takes the same
                           conditions as put; -ttl applies only to a new key
-  append KEY TEXT         append TEXT to a value; takes the same conditions as
-                          put
+  append KEY TEXT         append TEXT to a value; same conditions as put
   list [PREFIX] [-limit N] [-after KEY] [-values=false] [-all] [-stale]
                           list keys in byte order: N (default 100), or all in
                           pages of N (default 1000)
