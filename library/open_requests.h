@@ -24,9 +24,8 @@ class OpenRequests {
 
     // Unavailable promises that a request had no effect. A write that is in progress cannot promise that.
     absl::Status Explain(const absl::Status& why) const {
-      if (access == Access::kRead || !absl::IsUnavailable(why)) return why;
-      const std::string message(why.message()), unknown = "; the outcome is unknown";
-      return absl::DeadlineExceededError(message.ends_with(unknown) ? message : message + unknown);
+      if (access == Access::kRead || !(absl::IsUnavailable(why) || absl::IsDeadlineExceeded(why))) return why;
+      return absl::DeadlineExceededError(std::string(why.message()) + "; the outcome is unknown");
     }
 
     Key key;

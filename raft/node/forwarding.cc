@@ -39,7 +39,7 @@ void ForwardedCommands::Complete(size_t index, absl::StatusOr<Applied> applied) 
   if (bytes_.fetch_add(result.text.size()) > kMaxAnswerBytes) {
     result = {.code = static_cast<uint32_t>(absl::StatusCode::kUnavailable),
               .at = {},
-              .text = "outcome unknown: the results of the commands that were forwarded together are too large"};
+              .text = "the results of the commands that were forwarded together are too large"};
   }
   if (--remaining_ == 0) reply_(Reply(std::move(answer_)));
 }
@@ -64,7 +64,7 @@ absl::Status OutcomeWithoutReply(const NodeId& leader, const absl::Status& why) 
   if (absl::IsAborted(why) || IsPeerRejected(why)) return why;
   // NotFound means that the request was never sent. Return Aborted, which tells the client that a retry is safe.
   if (absl::IsNotFound(why)) return absl::AbortedError(why.message());
-  return absl::UnavailableError(absl::StrCat("outcome unknown, forwarded to ", leader, ": ", why.message()));
+  return absl::UnavailableError(absl::StrCat("forwarded to ", leader, ": ", why.message()));
 }
 
 }  // namespace raftly

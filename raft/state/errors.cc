@@ -110,11 +110,9 @@ absl::Status SecondClusterError() {
 }
 bool IsSecondCluster(const absl::Status& status) { return status.GetPayload(kSecondClusterPayload).has_value(); }
 
-absl::Status StoppingError() { return absl::UnavailableError("the node is not running; the outcome is unknown"); }
+absl::Status StoppingError() { return absl::UnavailableError("the node is not running"); }
 
-absl::Status TimedOutError() {
-  return absl::DeadlineExceededError("no result before the deadline; the outcome is unknown");
-}
+absl::Status TimedOutError() { return absl::DeadlineExceededError("no result before the deadline"); }
 
 NodeId LeaderHint(const absl::Status& status) {
   const auto payload = status.GetPayload(kLeaderPayload);

@@ -489,7 +489,7 @@ class Runner {
     if (version && *version == 0) message += " (the key does not exist)";
     const bool may_retry = !key.empty() && !client::IsTooLateToRetry(status);
     if (code == ExitCode::kUnknown && may_retry) {
-      absl::StrAppend(&message, " (the outcome is unknown; to find out, run the command again with -idempotency-key ",
+      absl::StrAppend(&message, " (to find out whether it was applied, run the command again with -idempotency-key ",
                       key, ")");
     }
     if (code == ExitCode::kUnknown && !may_retry && command_.verb != Verb::kImport) {

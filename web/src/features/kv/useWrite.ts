@@ -81,8 +81,9 @@ export function useWrite(onChange: (change: KeyChange) => void): Writing {
         note(change.op.toUpperCase(), "rejected: another client changed the key");
       } else {
         const outcome = unknown ? "Outcome unknown" : "Failed";
-        setProblem(`${outcome}: ${getErrorMessage(error)}`);
-        note(change.op.toUpperCase(), `${outcome.toLowerCase()}: ${getErrorMessage(error)}`);
+        const reason = getErrorMessage(error).replace(/^outcome unknown[:,] /, "");
+        setProblem(`${outcome}: ${reason}`);
+        note(change.op.toUpperCase(), `${outcome.toLowerCase()}: ${reason}`);
       }
       return false;
     } finally {
