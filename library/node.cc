@@ -297,6 +297,7 @@ absl::Status RunningNode::Open() {
   state_lock_ = *std::move(lock);
   raft_ = std::make_unique<RaftNode>(MakeNodeConfig(options_), host_.EnvironmentWith(host_.transport()), *machine_,
                                      &observers_);
+  ticker_.emplace(*raft_, *machine_, loop(), options_.tick_interval);
   if (options_.join) {
     Joiner::Config config{options_.id, options_.directory, options_.members, options_.application};
     config.on_refusal = [this](const NodeId& asked, const std::string& reason) {
@@ -315,7 +316,7 @@ absl::Status RunningNode::Open() {
     file_watch_->Start();
   }
   if (joiner_ != nullptr) joiner_->Start();
-  ticker_.emplace(*raft_, *machine_, loop(), options_.tick_interval).Start();
+  ticker_->Start();
   if (options_.on_metrics) callbacks_.Post([this] { ReportMetrics(); });
   return absl::OkStatus();
 }
@@ -349,6 +350,7 @@ void RunningNode::Fail(const absl::Status& why) {
     if (!error_.ok()) return;
     error_ = why;
   }
+  if (ticker_) ticker_->Stop();
   requests_.Close(absl::UnavailableError(absl::StrCat("the node has stopped: ", why.message())));
   if (joiner_ != nullptr) joiner_->Stop();
   raft_->Abort(why);

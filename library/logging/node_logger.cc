@@ -122,6 +122,7 @@ void NodeLogger::WatchLeader(const RaftCore& core) {
     log_.Warn("this node has a stable leader again", {{"leader", leader_}, {"term", Number(core.term())}});
   // A node that is not a member has warnings of its own.
   if (core.removed() || !core.configuration().IsMember(core.self())) return;
+  if (std::exchange(warned_of_removal_, false)) log_.Warn("this node is a member of the cluster");
   if (!core.leader().empty() || leader_damper_.flapping()) return;
   if (now_ < std::max(*leaderless_since_, awake_since_) + SilenceLimit(core.timings())) return;
   if (!std::exchange(warned_of_no_leader_, true)) log_.Warn("no leader: waiting for a majority of the voters");
@@ -407,6 +408,7 @@ void NodeLogger::LogEvent(const RemovalLearned& event) {
   Remedy addition =
       ReplaceByItself(members, advice_.self, addresses.contains(advice_.self) ? addresses.at(advice_.self) : Member{});
   addition.kind = Remedy::Kind::kAdd;
+  warned_of_removal_ = true;
   log_.Warn("this node was removed from the cluster, and stays out unless you add it again",
             {{"peer", event.from},
              {"configuration_index", Number(event.configuration)},

@@ -116,6 +116,7 @@ class NodeLogger : public NodeObserver {
   NodeId leader_;
   std::optional<Time> leaderless_since_;  // when this node started, or last lost its leader
   bool warned_of_no_leader_ = false;
+  bool warned_of_removal_ = false;
   LogLevel no_vote_level_ = LogLevel::kInfo;  // the level at which this node has said that it may not vote
   FlapDamper leader_damper_;
   // While `leader_damper_` flaps: how many changes to and from Leader were logged in the minute that ends at `until`.

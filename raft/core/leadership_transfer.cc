@@ -31,12 +31,12 @@ void RaftCore::On(const TransferRequested& input) {
   leadership_transfer_->ids.push_back(input.id);
 }
 
-// Chooses the voter that should become leader, or returns an empty id if none qualifies. Prefers voters whose state
-// machine is not stalled, then those whose disk is not full, and then the most up-to-date log. If `requested` is not
-// empty, only that node is considered.
+// Chooses the voter that should become leader, or returns an empty id if none qualifies. Prefers voters whose last
+// call has not failed, then those whose state machine is not stalled, then those whose disk is not full, and then the
+// most up-to-date log. If `requested` is not empty, only that node is considered.
 NodeId RaftCore::ChooseTransferTarget(const NodeId& requested) const {
   const auto rank = [this](const Progress& one) {
-    return std::tuple(one.apply_stalled(), one.space(), log().last().index - one.match());
+    return std::tuple(one.last_call_failed(), one.apply_stalled(), one.space(), log().last().index - one.match());
   };
   NodeId best;
   const Progress* best_progress = nullptr;

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "raft/state/errors.h"
+
 namespace raftly {
 namespace {
 
@@ -17,22 +19,32 @@ void AwaitForwarded(RaftNode& node, EventLoop& loop, Time deadline, Task done) {
   });
 }
 
+// Tries again if the target does not take over, because it may be stopping too. `done` runs on `loop`.
+void Transfer(RaftNode& node, EventLoop& loop, Time deadline, absl::AnyInvocable<void(absl::Status)> done) {
+  const NodeStatus status = node.status();
+  if (status.role != Role::kLeader || status.members->configuration.voters == std::set{status.id})
+    return done(absl::OkStatus());
+  node.TransferLeadership(
+      {}, deadline, [&node, &loop, deadline, done = std::move(done)](absl::StatusOr<NodeId> leader) mutable {
+        loop.Post([&node, &loop, deadline, error = leader.status(), done = std::move(done)]() mutable {
+          if (error == TransferFailedError() && loop.Now() < deadline)
+            return Transfer(node, loop, deadline, std::move(done));
+          // FailedPrecondition means that the node has lost its leadership meanwhile.
+          done(absl::IsFailedPrecondition(error) ? absl::OkStatus() : error);
+        });
+      });
+}
+
 }  // namespace
 
 void PrepareToStop(RaftNode& node, EventLoop& loop, absl::AnyInvocable<void(absl::Status)> done) {
-  const Time now = loop.Now();
-  auto on_transferred = [&node, &loop, now, done = std::move(done)](const absl::StatusOr<NodeId>& leader) mutable {
-    // FailedPrecondition means that the node has lost its leadership meanwhile.
-    const absl::Status error = absl::IsFailedPrecondition(leader.status()) ? absl::OkStatus() : leader.status();
-    loop.Post([&node, &loop, now, error, done = std::move(done)]() mutable {
-      AwaitForwarded(node, loop, now + kGracefulStopTimeout,
-                     [error, done = std::move(done)]() mutable { done(error); });
-    });
-  };
-  const NodeStatus status = node.status();
-  if (status.role != Role::kLeader || status.members->configuration.voters == std::set{status.id})
-    return on_transferred(status.leader);
-  node.TransferLeadership({}, now + kStopTransferTimeout, std::move(on_transferred));
+  loop.Post([&node, &loop, now = loop.Now(), done = std::move(done)]() mutable {
+    Transfer(node, loop, now + kStopTransferTimeout,
+             [&node, &loop, now, done = std::move(done)](absl::Status error) mutable {
+               AwaitForwarded(node, loop, now + kGracefulStopTimeout,
+                              [error, done = std::move(done)]() mutable { done(error); });
+             });
+  });
 }
 
 }  // namespace raftly

@@ -35,8 +35,6 @@ struct NodeConfig {
   // configuration.
   std::map<NodeId, Member> first_members;
   AddressForm address_form = AddressForm::kHostAndPort;
-  // Whether a node that was restored from a backup refuses other nodes in `first_members` until one has joined.
-  bool restored_node_refuses_peers = false;
   // Whether the cluster's membership can change. If false, the node refuses ChangeMembers and ignores membership
   // changes in its log. All nodes must therefore use the same value.
   bool members_may_change = true;

@@ -43,8 +43,7 @@ absl::Status CheckNotBootstrappedAlone(const NodeConfig& config, FileSystem& fil
         "other nodes, start this node without peers and without joining, and let the others join it "
         "(docs/operations/recovery.md#several-clusters)");
   }
-  if (!config.restored_node_refuses_peers || !log.base.index ||
-      log.base.index != offline::IndexOfRestoredBackup(files, config.data_dir))
+  if (!log.base.index || log.base.index != offline::IndexOfRestoredBackup(files, config.data_dir))
     return absl::OkStatus();
   return absl::FailedPreconditionError(
       config.data_dir +

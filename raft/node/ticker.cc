@@ -6,22 +6,31 @@
 #include "absl/strings/str_cat.h"
 #include "raft/adapter/envelope.h"
 #include "raft/adapter/user_code_error.h"
+#include "raftly/advanced/check.h"
 
 namespace raftly {
 namespace {
 
 constexpr Duration kTickProposalTimeout = std::chrono::seconds(5);
+// How soon a node notices that it leads, even if it ticks rarely.
+constexpr Duration kLeadershipPollInterval = std::chrono::milliseconds(250);
 
 }  // namespace
+
+void Ticker::Start() {
+  RAFTLY_CHECK(interval_ > Duration(0), "tick_interval must be positive");
+  PollLater();
+}
 
 // Only this pause counts as elapsed time. While a tick waits for its place in the log, a renewal can overtake it, and
 // the next tick must not count that wait against the renewal.
 void Ticker::PollLater() {
   paused_at_ = loop_.Now();
-  loop_.PostAt(paused_at_ + interval_, [this] { Poll(); });
+  loop_.PostAt(paused_at_ + (measures_ ? interval_ : std::min(interval_, kLeadershipPollInterval)), [this] { Poll(); });
 }
 
 void Ticker::Poll() {
+  if (stopped_) return;
   const NodeStatus status = node_.status();
   const bool leads = status.role == Role::kLeader;
   if (leads && std::exchange(term_, status.term) != status.term) {

@@ -1,7 +1,7 @@
 // Calls StateMachine::Tick on the leader, and proposes its commands. A real node and the simulator share this code.
 #pragma once
 
-#include <optional>
+#include <atomic>
 
 #include "raft/node/raft_node.h"
 
@@ -13,7 +13,10 @@ class Ticker {
   Ticker(RaftNode& node, const RawStateMachine& machine, EventLoop& loop, Duration interval)
       : node_(node), machine_(machine), loop_(loop), interval_(interval) {}
 
-  void Start() { PollLater(); }
+  // Requires: the interval is positive.
+  void Start();
+  // Call this when the node has failed, because its status still shows its last role. Thread-safe.
+  void Stop() { stopped_ = true; }
 
  private:
   void PollLater();
@@ -25,6 +28,7 @@ class Ticker {
   const RawStateMachine& machine_;
   EventLoop& loop_;
   const Duration interval_;
+  std::atomic<bool> stopped_ = false;
   // One step at a time is under way, so these need no lock.
   Term term_;              // the last term in which this node has led
   Index entry_of_term_;    // the state contains all commands of earlier leaders once this entry is applied

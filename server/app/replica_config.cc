@@ -28,7 +28,6 @@ KvReplicaConfig ReplicaConfig(const Options& options) {
   if (!options.join && options.restore.empty()) node.first_members = FirstMembers(options);
   std::erase_if(node.first_members,
                 [&](const auto& one) { return one.first != options.id && !options.peers.contains(one.first); });
-  node.restored_node_refuses_peers = true;
   node.cluster_exists = options.cluster_exists;
   node.core.protections.pre_vote = options.pre_vote;
   node.limits.memory_bytes = Mebibytes(options.memory_limit_mib);

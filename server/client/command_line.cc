@@ -492,7 +492,7 @@ Keys:
                           or standard input
   import [FILE]           load the output of list -all -json from FILE or
                           standard input; overwrites keys, deletes nothing, is
-                          not atomic, and makes leased keys permanent
+                          not atomic, and makes expiring keys permanent
 
 Leases:
   lock NAME [-ttl SECONDS] [-wait SECONDS] [-close] -- COMMAND...

@@ -20,7 +20,8 @@ bool RestrictsAction(absl::string_view header) {
   for (const absl::string_view prefix : {"X-", "Raftly-"}) {
     if (absl::StartsWithIgnoreCase(header, prefix)) header.remove_prefix(prefix.size());
   }
-  return std::ranges::any_of(std::array{"If", "Idem", "Index", "Lease", "TTL"},
+  // With Content-Range, a bare body would be only a part of the value (RFC 9110, section 14.5).
+  return std::ranges::any_of(std::array{"If", "Idem", "Index", "Lease", "TTL", "Content-Range"},
                              [&](const char* start) { return absl::StartsWithIgnoreCase(header, start); });
 }
 

@@ -78,6 +78,16 @@ TEST(Tick, PauseOfTheLeaderDoesNotCount) {
   for (uint64_t seed = 1; seed <= 10; ++seed) EXPECT_EQ(ViolationOf<Checked>({Fault::kPause}, seed), "");
 }
 
+TEST(Tick, FirstOneComesOneIntervalAfterTheElection) {
+  struct Slow : StopwatchTest {
+    NodeOptions Options() override { return {.tick_interval = 10s}; }
+    absl::Status CheckFinalState(const Stopwatch& watch, const sim::History&) override {
+      return watch.shown == 10s ? absl::OkStatus() : absl::InternalError("there was not exactly one tick");
+    }
+  };
+  EXPECT_EQ(ViolationOf<Slow>({}), "");
+}
+
 TEST(Tick, ExceptionIsReported) {
   struct Throwing : StopwatchTest {
     std::unique_ptr<Stopwatch> NewStateMachine() override {

@@ -65,6 +65,15 @@ class Offline : public ClusterOfKind {
 
 INSTANTIATE_TEST_SUITE_P(, Offline, ::testing::Values(Kind::kMemory, Kind::kDisk, Kind::kLazyDisk), KindName);
 
+TEST_P(Offline, RestoreOnEveryNodeStartsNoSeparateClusters) {
+  MakeBackup();
+  SetMembers({"a", "b"});
+  ASSERT_EQ(RestoreAs("a", Path("backup")), absl::OkStatus());
+  EXPECT_TRUE(Fails(TryStart("a"), Code::kFailedPrecondition, "restore one node, and let the others join"));
+  options("a").members.erase("b");
+  ExpectNewCluster("a");
+}
+
 TEST_P(Offline, BackupOfAFollowerStartsANewClusterThatOthersJoin) {
   defaults_.accept_joins = true;
   StartCluster({"a", "b", "c"});

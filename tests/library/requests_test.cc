@@ -267,6 +267,27 @@ TEST_F(Hooks, TickProposesUntilItThrows) {
   EXPECT_TRUE(Fails(ticking->status().error, Code::kInternal, "Tick threw an exception: enough"));
 }
 
+TEST_F(Hooks, FailedNodeTicksNoMore) {
+  struct : MemoryStateMachine {
+    std::optional<std::string> Tick(Duration) const override {
+      ++ticks;
+      return std::nullopt;
+    }
+    std::string Apply(std::string_view) override { return ""; }
+    std::string Save() const override { return {}; }
+    void Load(std::string_view) override {}
+    mutable std::atomic<int> ticks = 0;
+  } failing, running;
+  for (const char* id : {"a", "b"}) options(id).tick_interval = 1ms;
+  const auto failed = Node::Start(options("a"), failing).value(), other = Node::Start(options("b"), running).value();
+  ASSERT_TRUE(Eventually([&] { return failing.ticks > 0; }));
+  failed->Propose("x", {.timeout = kTimeout}, [](const auto&) { throw std::runtime_error("enough"); });
+  ASSERT_TRUE(Eventually([&] { return !failed->status().error.ok(); }));
+  const int before = failing.ticks, until = running.ticks + 100;
+  ASSERT_TRUE(Eventually([&] { return running.ticks > until; }));
+  EXPECT_LE(failing.ticks, before + 2) << "only a tick that was under way may still run";
+}
+
 TEST_F(Hooks, ErrorOfApplyNamesTheIndexOfTheCommand) {
   StartCluster({"a"});
   Write("x");

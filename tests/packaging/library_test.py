@@ -94,6 +94,14 @@ class InstalledLibraryTest(ProjectTest):
         self.build(ROOT / "examples/core", self.find_raftly, *only(set()))
         self.assert_core_example_works(self.home / "build/core")
 
+    def test_core_needs_no_other_library_after_a_static_one_of_the_user(self):
+        source = shutil.copytree(ROOT / "examples/core", self.home / "source")
+        with open(source / "main.cc", "a") as main:
+            print("#include <gtest/gtest.h>\nTEST(Core, Links) {}", file=main)
+        project = source / "CMakeLists.txt"
+        project.write_text(project.read_text().replace("PRIVATE raftly::core", "PRIVATE gtest raftly::core"))
+        self.build(source, self.find_raftly, *only(set()))
+
     def test_client_needs_neither_grpc_nor_the_libraries_of_the_server(self):
         self.build(ROOT / "examples/client", self.find_raftly, *only(CLIENT_LIBRARIES))
         self.assert_client_example_works(self.home / "build/client")

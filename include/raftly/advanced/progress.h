@@ -129,6 +129,7 @@ class Progress {
   Time last_contact() const { return last_contact_; }
   bool IsSilent(Time now) const { return now >= last_contact_ + timings_.election_timeout; }
   bool IsReachable(Time now) const { return confirmed_ && !IsSilent(now); }
+  bool last_call_failed() const { return last_call_failed_; }
   // Whether the peer has nearly all of the leader's log (thesis §4.2.1).
   bool IsCaughtUp(Time now) const;
   // Estimates whether the peer can receive and store all entries that it lacks within `time`.

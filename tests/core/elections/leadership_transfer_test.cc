@@ -209,6 +209,15 @@ TEST(LeadershipTransfer, WithoutANamedTargetItChoosesTheMostCompleteLog) {
   EXPECT_EQ(TakeTimeoutNowCalls(a).at(0).to, "d");
 }
 
+TEST(LeadershipTransfer, WithoutANamedTargetItAvoidsAPeerWhoseLastCallFailed) {
+  auto a = ElectedLeader();
+  a.Wait(a.core().timings().heartbeat);
+  a.AnswerFrom("b", kNoAnswer);
+  a.AnswerFrom("c", Accept(1));
+  a.TransferLeadership();
+  EXPECT_EQ(TakeTimeoutNowCalls(a).at(0).to, "c");
+}
+
 TEST(LeadershipTransfer, ANodeWithLessDiskSpaceThanTheLeaderCannotBeTheTarget) {
   auto a = ElectedLeader();
   a.Propose();

@@ -248,6 +248,7 @@ TEST_F(KvConditions, BareValuesComeBackExactlyAndCannotRunAsPages) {
   EXPECT_EQ(Status("GET", "/keys/k?raw=true&consistency=stale", "", {{"If-None-Match", R"("4")"}}), 304);
   EXPECT_EQ(Status("GET", "/keys/absent?raw"), 404);
   EXPECT_EQ(Status("PUT", "/keys/k?raw", "v", {{"If-None-Match", "*"}}), 412);
+  EXPECT_EQ(Status("PUT", "/keys/k?raw", "v", {{"Content-Range", "bytes 9-9/10"}}), 400) << "a resumed upload";
   EXPECT_EQ(Status("PUT", "/keys/k?raw", std::string(kMaxValueBytes + 1, 'v')), 413);
 }
 
