@@ -32,9 +32,9 @@ export async function deleteKey(key: string, signal?: AbortSignal): Promise<ApiR
   return request("DELETE", pathOf(key), { signal });
 }
 
-// The server omits values only on request, and `listKeys` never asks for that.
-export type KeyEntry = Required<ResponseOf<"listKeys">["keys"][number]>;
-export type KeyPage = Omit<ResponseOf<"listKeys">, "keys"> & { keys: KeyEntry[] };
+export type KeyPage = ResponseOf<"listKeys">;
+// Has `value`, or `value_base64` if the value is not UTF-8. The server omits both only on request.
+export type KeyEntry = KeyPage["keys"][number];
 
 export async function listKeys(
   { prefix, after, limit }: { prefix: string; after: string | null; limit: number },

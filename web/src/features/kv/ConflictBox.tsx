@@ -1,5 +1,6 @@
 import type { KeyEntry } from "@/api/keys";
 import { Button } from "@/components/Button";
+import { BinaryValue } from "@/features/kv/BinaryValue";
 import { PrintableText } from "@/features/kv/PrintableText";
 
 interface ConflictBoxProps {
@@ -23,13 +24,17 @@ export function ConflictBox({ now, overwrite, onOverwrite, onReload }: ConflictB
             <b className="text-candidate">Conflict.</b> Another client wrote version {now.version}, so your change was
             not saved. Value now:
           </p>
-          <pre
-            tabIndex={0}
-            aria-label="Current value"
-            className="max-h-32 overflow-y-auto font-mono break-all whitespace-pre-wrap"
-          >
-            {now.value === "" ? <i>empty value</i> : <PrintableText text={now.value} lines />}
-          </pre>
+          {now.value_base64 ? (
+            <BinaryValue name={now.key} base64={now.value_base64} />
+          ) : (
+            <pre
+              tabIndex={0}
+              aria-label="Current value"
+              className="max-h-32 overflow-y-auto font-mono break-all whitespace-pre-wrap"
+            >
+              {now.value ? <PrintableText text={now.value} lines /> : <i>empty value</i>}
+            </pre>
+          )}
         </>
       ) : (
         <p>

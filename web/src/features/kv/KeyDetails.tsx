@@ -1,6 +1,7 @@
 import { useId, useState, type FormEvent } from "react";
 import { formatBytes } from "@/components/bytes";
 import { Button } from "@/components/Button";
+import { BinaryValue } from "@/features/kv/BinaryValue";
 import { ConflictBox } from "@/features/kv/ConflictBox";
 import { byteLength } from "@/features/kv/key";
 import type { Row } from "@/features/kv/keyList";
@@ -24,7 +25,7 @@ export function KeyDetails({
   // The key's version when the user clicked Delete; set while the page asks for confirmation. Only this version is
   // deleted, so a value that another client writes in the meantime is not lost.
   const [versionToDelete, setVersionToDelete] = useState<number>();
-  const { key, value, version } = row;
+  const { key, value = "", value_base64, version } = row;
 
   const remove = async (expectedVersion: number) => {
     setVersionToDelete(undefined);
@@ -40,6 +41,7 @@ export function KeyDetails({
       <p className="font-mono font-medium break-all whitespace-pre-wrap">
         <PrintableText text={key} />
       </p>
+      {value_base64 && <BinaryValue name={key} base64={value_base64} />}
       {value !== "" && (
         <pre
           tabIndex={0}
@@ -51,16 +53,18 @@ export function KeyDetails({
       )}
       <p className="text-xs text-muted">
         Version {version} (log index of the latest change) ·{" "}
-        {value === "" ? "empty value" : formatBytes(byteLength(value))}
+        {value_base64 ? "only text can be edited here" : value === "" ? "empty value" : formatBytes(byteLength(value))}
       </p>
       <div className="flex flex-wrap items-center gap-2">
-        <Button
-          disabled={permissionError !== undefined || writing.busy}
-          title={permissionError}
-          onClick={() => actions.edit(row)}
-        >
-          Edit
-        </Button>
+        {!value_base64 && (
+          <Button
+            disabled={permissionError !== undefined || writing.busy}
+            title={permissionError}
+            onClick={() => actions.edit(row)}
+          >
+            Edit
+          </Button>
+        )}
         {NUMBER.test(value) && (
           <AddForm
             disabled={permissionError !== undefined || writing.busy}

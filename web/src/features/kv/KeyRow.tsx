@@ -2,6 +2,7 @@ import { memo, useEffect, useRef } from "react";
 import type { KeyEntry } from "@/api/keys";
 import { classNames } from "@/components/classNames";
 import { shortIndex } from "@/components/shortIndex";
+import { describeBinary } from "@/features/kv/binary";
 import { ChangeMark } from "@/features/kv/ChangeMark";
 import { KeyDetails } from "@/features/kv/KeyDetails";
 import type { Row } from "@/features/kv/keyList";
@@ -60,7 +61,11 @@ export const KeyRow = memo(function KeyRow({ row, gone, expanded, edited, permis
           <PrintableText text={row.key.slice(0, MAX_SHOWN_CHARS)} />
         </span>
         <span className="overflow-hidden text-ellipsis text-muted">
-          {row.value === "" ? <i>empty</i> : <PrintableText text={row.value.slice(0, MAX_SHOWN_CHARS)} />}
+          {row.value ? (
+            <PrintableText text={row.value.slice(0, MAX_SHOWN_CHARS)} />
+          ) : (
+            <i>{row.value_base64 ? describeBinary(row.value_base64) : "empty"}</i>
+          )}
         </span>
         <span className="text-right text-xs text-muted" title={`Version ${row.version}`}>
           <span className="sr-only">version </span>

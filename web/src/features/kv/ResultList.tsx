@@ -1,5 +1,6 @@
 import { classNames } from "@/components/classNames";
 import { CutOffNote } from "@/components/CutOffNote";
+import { BinaryValue } from "@/features/kv/BinaryValue";
 import { describeRouting, type OperationResult } from "@/features/kv/operation";
 import { useSelector } from "@/state/hooks";
 
@@ -30,7 +31,7 @@ interface ResultProps {
   newest: boolean;
 }
 
-function Result({ result: { operation, status, elapsedMs, text }, route, newest }: ResultProps) {
+function Result({ result: { operation, status, elapsedMs, text, value_base64 }, route, newest }: ResultProps) {
   const style = STYLES[status === 404 ? "absent" : status >= 200 && status < 300 ? "good" : "bad"];
   return (
     <li data-status={status} className={classNames("rounded-md border px-2.5 py-1.5", style.box)}>
@@ -45,6 +46,7 @@ function Result({ result: { operation, status, elapsedMs, text }, route, newest 
       <p className="line-clamp-3 font-mono break-words" title={text.slice(0, MAX_SHOWN_CHARS)}>
         {status === 404 ? "Key not found." : text.slice(0, MAX_SHOWN_CHARS)}
       </p>
+      {value_base64 && <BinaryValue name={operation.key} base64={value_base64} />}
       <p className="text-xs text-muted">{route}</p>
       {newest && status >= 500 && <CutOffNote />}
     </li>

@@ -18,7 +18,7 @@ interface ValueFormProps {
 
 export function ValueForm({ base, newer, actions }: ValueFormProps) {
   const writing = useWrite(actions.applyLocalChange);
-  const { texts, plain, setText, choice } = useEscapes({ value: base.value });
+  const { texts, plain, setText, choice } = useEscapes({ value: base.value ?? "" });
   const value = plain("value");
 
   const save = async (expectedVersion: number) => {
@@ -31,7 +31,8 @@ export function ValueForm({ base, newer, actions }: ValueFormProps) {
   };
   const reload = () => {
     if (writing.conflict) actions.applyLocalChange({ op: "put", ...writing.conflict });
-    actions.edit(writing.conflict ?? undefined);
+    // A text field cannot hold a binary value, so the form closes.
+    actions.edit(writing.conflict?.value === undefined ? undefined : writing.conflict);
   };
 
   return (

@@ -59,13 +59,14 @@ export function applyChanges(list: KeyList, changes: Iterable<KeyChange>): KeyLi
   if (relevant.length === 0) return list;
   const rows = new Map(list.rows.map((row) => [row.key, row]));
   let added = false;
-  for (const { op, key, value = "", version } of relevant) {
+  for (const { op, ...entry } of relevant) {
+    const { key, version } = entry;
     const before = rows.get(key);
+    const sameValue = op === "put" && entry.value === before?.value && entry.value_base64 === before?.value_base64;
     // Skip a change that is outdated or already applied.
-    if (before && (version < before.version || (version === before.version && value === before.value && op === "put")))
-      continue;
+    if (before && (version < before.version || (version === before.version && sameValue))) continue;
     if (op === "delete") rows.delete(key);
-    else rows.set(key, { key, value, version, changed: true });
+    else rows.set(key, { ...entry, changed: true });
     added ||= op === "put" && !before;
   }
   const sorted = [...rows.values()];

@@ -18,26 +18,28 @@ export interface OperationResult {
   elapsedMs: number;
   // The value that was read, a confirmation, or an error message.
   text: string;
+  // Set instead of `text` if the value that was read is not UTF-8.
+  value_base64?: string | undefined;
 }
 
 // Sends the operation. Returns errors as results, and never throws.
 export async function perform(operation: Operation): Promise<OperationResult> {
   try {
-    const { status, node, elapsedMs, text } = await send(operation);
-    return { operation, status, node, elapsedMs, text };
+    const { status, node, elapsedMs, text, value_base64 } = await send(operation);
+    return { operation, status, node, elapsedMs, text, value_base64 };
   } catch (error) {
     const { status, node, elapsedMs } = error instanceof RequestError ? error : new RequestError("", 0);
     return { operation, status, node, elapsedMs, text: getErrorMessage(error) };
   }
 }
 
-async function send({ kind, key, value, consistency }: Operation) {
+async function send({ kind, key, value, consistency }: Operation): Promise<Omit<OperationResult, "operation">> {
   switch (kind) {
     case "put":
       return { ...(await putKey(key, value)), text: "committed and applied" };
     case "get": {
       const answer = await getKey(key, consistency);
-      return { ...answer, text: answer.data.value };
+      return { ...answer, text: answer.data.value ?? "", value_base64: answer.data.value_base64 };
     }
     case "delete":
       return { ...(await deleteKey(key)), text: "deleted" };
