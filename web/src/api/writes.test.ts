@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { newIdempotencyKey, write, type Write } from "@/api/writes";
+import { newIdempotencyKey, withCurrentExpiry, write, type Write } from "@/api/writes";
 import { FakeKeys } from "@/test/fakeKeys";
 
 beforeEach(() => void vi.useFakeTimers());
@@ -26,6 +26,17 @@ it.each<[Write, string, Record<string, string>]>([
     what,
     { "Raftly-Dashboard": "1", "Idempotency-Key": "id", ...condition },
   ]);
+});
+
+it.each([
+  [5_000, 5_000],
+  [999, 1_000],
+  [0, 1_000],
+  [undefined, undefined],
+])("a put to a key with remaining_ms %s gets ttl_ms %s", async (remaining_ms, ttl_ms) => {
+  vi.stubGlobal("fetch", async () => new Response(JSON.stringify({ key: "k", value: "old", remaining_ms })));
+  const put: Write = { op: "put", key: "k", value: "new", expectedVersion: 1 };
+  expect(await withCurrentExpiry(put)).toEqual({ ...put, ttl_ms });
 });
 
 it.each([503, 504])("repeats the request after %i, and the server applies it once", async (status) => {

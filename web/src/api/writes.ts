@@ -5,9 +5,15 @@ import { getKey, pathOf } from "@/api/keys";
 import { getErrorMessage, request, RequestError, type ApiResponse } from "@/api/request";
 import type { ResponseOf } from "@/api/types";
 
+// A key has a lease, or a time to live, or neither.
+interface Expiry {
+  lease?: number | undefined;
+  ttl_ms?: number | undefined;
+}
+
 // A write to one key. A put or delete succeeds only if the key has `expectedVersion` (0 if the key must not exist).
 export type Write =
-  | { op: "put"; key: string; value: string; expectedVersion: number; lease?: number | undefined }
+  | ({ op: "put"; key: string; value: string; expectedVersion: number } & Expiry)
   | { op: "delete"; key: string; expectedVersion: number }
   | { op: "add"; key: string; amount: number };
 
@@ -15,6 +21,8 @@ export type Write =
 // the server does not keep the first attempt's result forever.
 type WriteResponse = ApiResponse<ResponseOf<"changeKey"> | undefined>;
 
+// The shortest time to live that the server accepts.
+const MIN_TTL_MS = 1_000;
 // Delays between the attempts to send a write.
 const RETRY_DELAYS_MS = [250, 500, 1_000, 2_000];
 
@@ -42,13 +50,14 @@ export function rejectsOnlyThisAttempt(error: unknown): boolean {
   return error instanceof RequestError && (error.status >= 500 || [401, 403, 408, 410, 429].includes(error.status));
 }
 
-// Looks up the key's current lease and adds it to a put. Without the lease, the put would make the key permanent.
-// Another client may change the lease after the lookup. That is safe: the key's version then differs from the put's
-// `expectedVersion`, so the server rejects the put.
-export async function withCurrentLease(change: Write): Promise<Write> {
+// Looks up the key's current lease or remaining time to live, and adds it to a put. Otherwise the put would make the key
+// permanent. Another client may change either after the lookup. That is safe: the key's version then differs from the
+// put's `expectedVersion`, so the server rejects the put.
+export async function withCurrentExpiry(change: Write): Promise<Write> {
   if (change.op !== "put" || change.expectedVersion === 0) return change;
   try {
-    return { ...change, lease: (await getKey(change.key)).data.lease };
+    const { lease, remaining_ms } = (await getKey(change.key)).data;
+    return { ...change, lease, ttl_ms: remaining_ms === undefined ? undefined : Math.max(remaining_ms, MIN_TTL_MS) };
   } catch (error) {
     if (error instanceof RequestError && error.status === 404) return change;
     // The write has not been sent, so throw a plain Error. A RequestError could suggest that it may have taken effect.
@@ -89,7 +98,7 @@ async function send(change: Write, idempotencyKey: string): Promise<WriteRespons
     change.expectedVersion === 0 ? { "If-None-Match": "*" } : { "If-Match": `"${change.expectedVersion}"` };
   return change.op === "put"
     ? request("PUT", path, {
-        body: { value: change.value, lease: change.lease },
+        body: { value: change.value, lease: change.lease, ttl_ms: change.ttl_ms },
         headers: { ...headers, ...condition },
       })
     : request("DELETE", path, { headers: { ...headers, ...condition } });

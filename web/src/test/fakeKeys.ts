@@ -4,7 +4,7 @@ import type { KeyEntry } from "@/api/keys";
 import { compareKeys } from "@/features/kv/keyList";
 
 export class FakeKeys {
-  readonly entries = new Map<string, KeyEntry & { lease?: number }>();
+  readonly entries = new Map<string, KeyEntry & { lease?: number; remaining_ms?: number }>();
   index = 0;
   // If true, the response to a write omits the key's new value. A real server may do that when a write is retried.
   dropsValues = false;

@@ -76,12 +76,7 @@ export const KeyRow = memo(function KeyRow({ row, gone, expanded, edited, permis
       {expanded && (
         <div className="relative space-y-2 bg-raised px-3 py-2">
           {edited ? (
-            <ValueForm
-              key={edited.version}
-              base={edited}
-              newer={gone ? "Another client has deleted this key." : describeNewerVersion(edited, row)}
-              actions={actions}
-            />
+            <ValueForm key={edited.version} base={edited} latestVersion={gone ? 0 : row.version} actions={actions} />
           ) : (
             <KeyDetails row={row} permissionError={permissionError} actions={actions} />
           )}
@@ -90,7 +85,3 @@ export const KeyRow = memo(function KeyRow({ row, gone, expanded, edited, permis
     </li>
   );
 });
-
-function describeNewerVersion(edited: KeyEntry, row: Row): string {
-  return row.version > edited.version ? `Another client has written version ${row.version}.` : "";
-}

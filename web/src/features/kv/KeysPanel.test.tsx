@@ -140,6 +140,17 @@ it("leaves an edited key attached to its lease", async () => {
   await waitFor(() => expect(server.entries.get("lock")).toMatchObject({ value: "new", lease: 7 }));
 });
 
+it("warns that an expired key becomes permanent if it is created again", async () => {
+  server.entries.get("b")!.remaining_ms = 500;
+  await show();
+  open("b");
+  press("Edit");
+  await screen.findByText(/This key expires/);
+  act(() => void server.delete("b"));
+  await screen.findByText(/If you create it again, it will not expire/);
+  expect(screen.queryByText(/This key expires|Another client/)).toBeNull();
+});
+
 it("deletes only after confirmation", async () => {
   const { store } = await show();
   open("b");

@@ -6,20 +6,26 @@ import { ConflictBox } from "@/features/kv/ConflictBox";
 import { EscapesChoice } from "@/features/kv/EscapesChoice";
 import type { RowActions } from "@/features/kv/rowActions";
 import { useEscapes } from "@/features/kv/useEscapes";
+import { useExpires } from "@/features/kv/useExpires";
 import { useWrite } from "@/features/kv/useWrite";
 
 interface ValueFormProps {
   // The entry as it was when editing began. Saving fails if the key has changed since then.
   base: KeyEntry;
-  // Describes how other clients have changed the key since editing began; "" if they have not.
-  newer: string;
+  // The key's current version; 0 if the key no longer exists.
+  latestVersion: number;
   actions: RowActions;
 }
 
-export function ValueForm({ base, newer, actions }: ValueFormProps) {
+export function ValueForm({ base, latestVersion, actions }: ValueFormProps) {
   const writing = useWrite(actions.applyLocalChange);
   const { texts, plain, setText, choice } = useEscapes({ value: base.value ?? "" });
   const value = plain("value");
+  const expires = useExpires(base.key, latestVersion);
+  const gone = latestVersion === 0;
+  const newer = gone
+    ? !expires && "Another client has deleted this key."
+    : latestVersion > base.version && `Another client has written version ${latestVersion}.`;
 
   const save = async (expectedVersion: number) => {
     if (value === undefined) return;
@@ -47,6 +53,13 @@ export function ValueForm({ base, newer, actions }: ValueFormProps) {
       />
       <EscapesChoice {...choice} />
       {value === undefined && <p className="text-xs text-down">Invalid escape: write \\ for a backslash</p>}
+      {expires && (
+        <p className="text-xs text-candidate">
+          {gone
+            ? "This key has expired or was deleted. If you create it again, it will not expire."
+            : "This key expires. Saving keeps its remaining time."}
+        </p>
+      )}
       {newer && !writing.busy && writing.conflict === undefined && <p className="text-xs text-candidate">{newer}</p>}
       {writing.problem && (
         <p role="alert" className="text-down">

@@ -6,7 +6,7 @@ import {
   isOutcomeUnknown,
   newIdempotencyKey,
   rejectsOnlyThisAttempt,
-  withCurrentLease,
+  withCurrentExpiry,
   write,
   type Write,
 } from "@/api/writes";
@@ -52,7 +52,7 @@ export function useWrite(onChange: (change: KeyChange) => void): Writing {
       unresolvedWrite.current = repeated ?? {
         text,
         id: await newIdempotencyKey(),
-        sent: await withCurrentLease(change),
+        sent: await withCurrentExpiry(change),
       };
       const { sent, id } = unresolvedWrite.current;
       const { data, version } = await write(
