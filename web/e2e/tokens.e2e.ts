@@ -47,7 +47,7 @@ it.each([
 ])("names the refusal if the token %s", async (_, token, refusal) => {
   await logIn(token);
   await expect.poll(banner).toContain(refusal);
-  await expect.poll(() => page.locator("body").innerText()).not.toMatch(/reconnecting/i);
+  await expect.poll(() => page.locator("body").innerText()).not.toMatch(/reconnecting|stream lost/i);
   await page.getByRole("button", { name: /^Log out/ }).click();
   await logIn(viewer);
   await page.locator('[data-stream="open"]').waitFor();

@@ -29,3 +29,9 @@ it("shows a lost event stream once, with its duration", () => {
     ["Event stream lost", undefined],
   ]);
 });
+
+it("reports no loss of an event stream that was never open, for example because the token was refused", () => {
+  const refused: Action = { type: "stream", status: "reconnecting", at: 1_000 };
+  expect(run(refused).timeline.events).toEqual([]);
+  expect(run(refused, { type: "stream", status: "open", at: 2_000 }).timeline.events).toEqual([]);
+});

@@ -56,15 +56,18 @@ function addEvent(timeline: Timeline, event: Omit<TimelineEvent, "id">): Timelin
   return { ...timeline, events, nextId: timeline.nextId + 1 };
 }
 
-// Adds a timeline entry when the event stream disconnects or reconnects.
+// Adds a timeline entry when the event stream disconnects or reconnects. A stream that was never open, for example
+// because the token is refused, gets no entry.
 function connectionChanged(
   timeline: Timeline,
   { status, at }: { status: Connection["status"]; at: number },
   before: Connection,
 ): Timeline {
   if (status === before.status) return timeline;
-  if (status === "reconnecting") return addEvent(timeline, { kind: "stream", at, title: "Event stream lost" });
+  if (status === "reconnecting" && before.status === "open")
+    return addEvent(timeline, { kind: "stream", at, title: "Event stream lost" });
   if (status !== "open" || before.status !== "reconnecting") return timeline;
+  if (!timeline.events.some(({ kind }) => kind === "stream")) return timeline;
   const gap = ((at - before.since) / 1000).toFixed(1);
   return addEvent(timeline, { kind: "stream", at, title: "Event stream restored", detail: `lost for ${gap} s` });
 }
