@@ -1,5 +1,6 @@
 // Tests the list of keys. It must follow the writes of other clients, and must not overwrite a change that the user has
 // not seen.
+import { readFileSync } from "node:fs";
 import type { Browser, Locator, Route } from "playwright-core";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { TestCluster } from "./support/cluster";
@@ -22,6 +23,7 @@ afterEach(() => dashboard.close());
 const pathOf = (key: string) => `/keys/${encodeURIComponent(prefix + key)}`;
 // Writes a key as another client would. Uses node2, which is not the node that serves the page.
 const put = (key: string, value: string) => cluster.send("PUT", pathOf(key), { value }, "node2");
+const putBytes = (key: string, bytes: Uint8Array) => cluster.send("PUT", `${pathOf(key)}?raw`, bytes, "node2");
 const remove = (key: string) => cluster.send("DELETE", pathOf(key), undefined, "node2");
 const valueOf = async (key: string) => (await cluster.get<{ value?: string }>(pathOf(key))).value;
 
@@ -55,6 +57,86 @@ it("markup in keys and values is shown as text and never runs", async () => {
   await dashboard.page.goto(cluster.url() + pathOf(markup("key")));
   await expect.poll(() => dashboard.page.locator("body").textContent()).toContain("data-injected");
   await expect.poll(effects).toEqual([0, false]);
+});
+
+it("a stored page or script never runs in the origin of the dashboard", async () => {
+  const script = "localStorage.setItem('ran', location.href)";
+  const svg = `<svg xmlns="http://www.w3.org/2000/svg"><script>${script}</script></svg>`;
+  await put("page.html", `<!doctype html><script>${script}</script>`);
+  await put("image.svg", `<?xml version="1.0"?>${svg}`);
+  await put("script.js", script);
+  await putBytes("binary.html", Buffer.from(`<!doctype html><script>${script}</script>\xff`, "latin1"));
+  await putBytes("binary.js", Buffer.from(`${script} // \xff`, "latin1"));
+  await open();
+  const { page } = dashboard;
+  const urlOf = (name: string) => `${cluster.url()}/keys/${prefix}${name}`;
+
+  const tab = await page.context().newPage();
+  for (const name of ["page.html?raw", "page.html?raw=json", "image.svg?raw", "image.svg?raw=json"]) {
+    await tab.goto(urlOf(name));
+    await expect.poll(() => tab.locator("body").textContent()).toContain(`<script>${script}`);
+    await expect.poll(() => tab.evaluate(() => origin)).toBe("null");
+  }
+  await expect(tab.goto(urlOf("binary.html?raw"))).rejects.toThrow("Download is starting");
+
+  // The dashboard's policy allows scripts from its own origin, so only the response's headers can stop these.
+  const include = (src: string) =>
+    new Promise((resolve) => {
+      const [onload, onerror] = [() => resolve("loaded"), () => resolve("refused")];
+      document.head.append(Object.assign(document.createElement("script"), { src, onload, onerror }));
+    });
+  for (const name of ["script.js?raw", "script.js?raw=json", "binary.js?raw", "binary.js?raw=json"]) {
+    await expect(page.evaluate(include, urlOf(name))).resolves.toBe("refused");
+  }
+  await expect(page.evaluate(() => localStorage.getItem("ran"))).resolves.toBeNull();
+});
+
+describe("a value that is not UTF-8", () => {
+  const BYTES = Buffer.from(Array.from({ length: 2048 }, (_, i) => i % 256));
+
+  async function download(within: Locator): Promise<[name: string, contents: Buffer]> {
+    const [file] = await Promise.all([dashboard.page.waitForEvent("download"), press("Download", within)]);
+    return [file.suggestedFilename(), readFileSync(await file.path())];
+  }
+
+  it("is shown by its size, and can be downloaded but not edited", async () => {
+    await putBytes("listed.bin", BYTES);
+    await open();
+    await waitForMode("watching");
+    await putBytes("watched.bin", BYTES);
+    for (const key of ["listed.bin", "watched.bin"]) {
+      await expect.poll(() => row(key).textContent()).toContain("binary, 2.0 KiB");
+      await toggle(key);
+      await expect(download(row(key))).resolves.toEqual([key, BYTES]);
+      await expect.poll(() => row(key).getByRole("button", { name: "Edit" }).count()).toBe(0);
+    }
+    expect(dashboard.pageErrors).toEqual([]);
+  });
+
+  it("that arrives during an edit is shown in the conflict, and Reload closes the editor", async () => {
+    await put("k", "text");
+    await open();
+    await toggle("k");
+    await press("Edit", row("k"));
+    await putBytes("k", BYTES);
+    await press("Save", row("k"));
+    const conflict = row("k").locator("[data-conflict]");
+    await expect.poll(() => conflict.textContent()).toContain("binary, 2.0 KiB");
+    await expect(download(conflict)).resolves.toEqual(["k", BYTES]);
+    await press("Reload", conflict);
+    await row("k").getByRole("textbox").waitFor({ state: "detached" });
+    await expect(download(row("k"))).resolves.toEqual(["k", BYTES]);
+  });
+
+  it("is shown by its size in the response to a GET", async () => {
+    await putBytes("k", BYTES);
+    dashboard = await Dashboard.open(browser, cluster.url(), "#/kv/get");
+    await dashboard.field("Key").fill(`${prefix}k`);
+    await dashboard.press("GET");
+    const response = dashboard.page.locator('li[data-status="200"]');
+    await expect.poll(() => response.textContent()).toContain("binary, 2.0 KiB");
+    await expect(download(response)).resolves.toEqual(["k", BYTES]);
+  });
 });
 
 describe("changes by other clients", () => {
@@ -194,6 +276,20 @@ describe("a write", () => {
     await press("Create again", row("k"));
     await row("k").getByRole("button", { name: "Edit" }).waitFor();
     await expect.poll(() => valueOf("k")).toBe("mine");
+  });
+
+  it("to a key that expires says so, and keeps the remaining time", async () => {
+    await cluster.send("PUT", pathOf("k"), { value: "old", ttl_ms: 3_600_000 });
+    await open();
+    await toggle("k");
+    await press("Edit", row("k"));
+    await expect.poll(() => row("k").textContent()).toContain("This key expires");
+    await row("k").getByRole("textbox").fill("new");
+    await press("Save", row("k"));
+    await expect.poll(() => valueOf("k")).toBe("new");
+    const { remaining_ms } = await cluster.get<{ remaining_ms?: number }>(pathOf("k"));
+    expect(remaining_ms).toBeGreaterThan(1_000);
+    expect(remaining_ms).toBeLessThanOrEqual(3_600_000);
   });
 
   it("creates only keys that do not exist", async () => {

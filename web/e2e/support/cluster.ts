@@ -172,11 +172,11 @@ export class TestCluster {
     await fetch(this.url(name) + path, { method: "POST", body: JSON.stringify(body), headers: this.#headers() });
   }
 
-  // Sends a write. Returns the key's new version.
+  // Sends a write, with bytes as they are and any other body as JSON. Returns the key's new version.
   async send(method: "PUT" | "DELETE", path: string, body: unknown, name = this.names[0]!): Promise<number> {
     const response = await fetch(this.url(name) + path, {
       method,
-      body: JSON.stringify(body) ?? null,
+      body: body instanceof Uint8Array ? new Uint8Array(body) : (JSON.stringify(body) ?? null),
       headers: this.#headers(),
     });
     if (!response.ok) throw new Error(`${method} ${path}: ${response.status} ${await response.text()}`);
