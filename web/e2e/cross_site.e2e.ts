@@ -117,6 +117,14 @@ it.each(["PUT", "DELETE"])("%s is blocked by the browser before it is sent", asy
   await expect.poll(valueNow).toBe("untouched");
 });
 
+it("a link from another site opens the dashboard", async () => {
+  await theirs.setContent(`<a href="${cluster.url()}/#/kv/keys">Raftly</a>`);
+  const [request] = await Promise.all([theirs.waitForRequest(`${cluster.url()}/`), theirs.getByRole("link").click()]);
+  await expect(request.headerValue("Sec-Fetch-Site")).resolves.toBe("cross-site");
+  await theirs.locator('[data-stream="open"]').waitFor();
+  await theirs.locator('[data-key="k"]').waitFor();
+});
+
 it("responses cannot be read, and a link from another site is rejected", async () => {
   const readFromThere = () =>
     theirs.evaluate(async (url) => {

@@ -5,38 +5,42 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Browser } from "playwright-core";
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { freePorts, newToken, terminate, TestCluster } from "./support/cluster";
-import { Dashboard, launch } from "./support/dashboard";
+import { Dashboard, launch, TIMEOUT_MS } from "./support/dashboard";
 import { eventually } from "./support/eventually";
 
 const directory = mkdtempSync(join(tmpdir(), "raftly-nginx-"));
 const [token, tokenEntry] = newToken("all", "read,write,chaos");
+// Chromium resolves this name to the loopback address, and sends Sec-Fetch-Site to it.
+const PROXY_NAME = "raftly.localhost";
 let cluster: TestCluster;
 let browser: Browser;
 let nginx: ChildProcess;
 let url: string;
 
-function startNginx(port: number): ChildProcess {
+// `host` is the header Host that nginx sends to the node.
+function startNginx(port: number, host = "$http_host"): ChildProcess {
   const readme = readFileSync(new URL("../../docker/README.md", import.meta.url), "utf8");
   const example = /```nginx\n(.*?)```/s
     .exec(readme)![1]!
     .replace(/127\.0\.0\.1:800\d/g, new URL(cluster.url()).host)
+    .replace("Host $http_host", `Host ${host}`)
     .replace("listen 8080", `listen 127.0.0.1:${port}`);
   const paths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((name) => `${name}_temp_path ${name};`);
   writeFileSync(
-    join(directory, "nginx.conf"),
-    `daemon off; master_process off; pid pid; events {} http { access_log off; ${paths.join(" ")} ${example} }`,
+    join(directory, `${port}.conf`),
+    `daemon off; master_process off; pid ${port}.pid; events {} http { access_log off; ${paths.join(" ")} ${example} }`,
   );
   const env = { PATH: `${process.env["PATH"]}:/usr/sbin` };
-  return spawn("nginx", ["-p", directory, "-c", "nginx.conf", "-e", "stderr"], { env, stdio: "inherit" });
+  return spawn("nginx", ["-p", directory, "-c", `${port}.conf`, "-e", "stderr"], { env, stdio: "inherit" });
 }
 
 beforeAll(async () => {
   const tokens = join(directory, "tokens.json");
   writeFileSync(tokens, `[${tokenEntry}]`);
   [cluster, browser] = await Promise.all([
-    TestCluster.start(["node1"], undefined, { flags: ["-tokens", tokens], token }),
+    TestCluster.start(["node1"], undefined, { flags: ["-tokens", tokens, "-allowed-hosts", PROXY_NAME], token }),
     launch(),
   ]);
   const [port] = await freePorts(1);
@@ -92,6 +96,32 @@ it("the dashboard and the lab request nothing outside of the prefix", async () =
   await expect.poll(() => page.getByRole("link", { name: "Home" }).getAttribute("href")).toBe("/raftly/");
   expect(dashboard.pageErrors).toEqual([]);
   await dashboard.close();
+});
+
+it.each([
+  ["passes Host on", "$http_host"],
+  ["rewrites Host", "127.0.0.1"],
+])("the dashboard logs in and writes under an allowed name if nginx %s", async (key, host) => {
+  const [port] = await freePorts(1);
+  const proxy = startNginx(port!, host);
+  onTestFinished(() => terminate(proxy, "SIGKILL"));
+  await eventually("nginx answers", async () => (await fetch(`http://127.0.0.1:${port}/raftly/readyz`)).ok);
+  const page = await browser.newPage();
+  page.setDefaultTimeout(TIMEOUT_MS);
+  onTestFinished(() => page.close());
+  await page.goto(`http://${PROXY_NAME}:${port}/raftly/#/kv/keys`);
+  await page.getByLabel("Token").fill(token);
+  await page.getByRole("button", { name: "Log in", exact: true }).click();
+  await page.locator('[data-stream="open"]').waitFor();
+  await page.locator('[data-mode="watching"]').waitFor();
+  await page.getByRole("button", { name: "New key…" }).click();
+  await page.getByLabel("New key", { exact: true }).fill(key);
+  const [put] = await Promise.all([
+    page.waitForResponse((response) => response.request().method() === "PUT"),
+    page.getByRole("button", { name: "Create", exact: true }).click(),
+  ]);
+  await expect(put.request().headerValue("Sec-Fetch-Site")).resolves.toBe("same-origin");
+  expect(put.status()).toBe(200);
 });
 
 it("eight tabs follow the cluster, also after the tab with the event stream is closed", async () => {
