@@ -2238,6 +2238,7 @@ components:
         expires_at: { $ref: '#/components/schemas/Timestamp' }
     FaultLifetime:
       type: integer
+      format: int64
       minimum: 1
       maximum: 86400000
       description: >-
@@ -2299,9 +2300,14 @@ components:
         leader_id: { type: string, description: 'empty if there is no leader' }
         term: { $ref: '#/components/schemas/Count' }
         voters: { $ref: '#/components/schemas/Count' }
-        voters_available: { type: integer, minimum: 0, description: 'voters that can store a new entry without delay' }
+        voters_available:
+          type: integer
+          format: int64
+          minimum: 0
+          description: 'voters that can store a new entry without delay'
         failures_tolerated:
           type: integer
+          format: int64
           minimum: -1
           description: 'how many more voters may fail; at most 0 while a fault is injected; -1 if this node sees no working majority'
         problems:
@@ -2335,7 +2341,7 @@ components:
         available: { type: boolean, description: 'the member can store a new entry without delay' }
         lag:
           description: committed entries that the member lacks; null if unknown
-          oneOf: [{ type: integer }, { type: 'null' }]
+          oneOf: [{ type: integer, format: int64 }, { type: 'null' }]
         version: { type: string, description: 'empty if unknown' }
     ClientActivity:
       type: object
@@ -2344,6 +2350,7 @@ components:
         active: { type: boolean, description: 'whether one of the other three fields is above 0' }
         requests_last_minute:
           type: integer
+          format: int64
           minimum: 0
           description: 'requests for keys, transactions and leases, except those with the header `Raftly-Dashboard`'
         watchers: { $ref: '#/components/schemas/Count' }
@@ -2362,7 +2369,11 @@ components:
         version: { type: string }
         term: { $ref: '#/components/schemas/Count' }
         leader_id: { type: string }
-        leaderless_ms: { type: integer, minimum: 0, description: 'how long the node has known no leader' }
+        leaderless_ms:
+          type: integer
+          format: int64
+          minimum: 0
+          description: 'how long the node has known no leader'
         terms_last_minute: { $ref: '#/components/schemas/Count' }
         commit_index: { $ref: '#/components/schemas/Count' }
         lost_vote: { type: boolean, description: 'the node is a voter, but may have forgotten earlier votes' }
@@ -2373,37 +2384,56 @@ components:
         disk_full: { type: boolean }
         disk_free_bytes: { $ref: '#/components/schemas/Count' }
         disk_size_bytes: { $ref: '#/components/schemas/Count' }
-        disk_stalled_ms: { type: integer, minimum: 0, description: 'how long the node has waited for its disk' }
-        mean_sync_ms: { type: integer, minimum: 0, description: 'of the last 10 s; 0 if there were fewer than 5 syncs' }
+        disk_stalled_ms:
+          type: integer
+          format: int64
+          minimum: 0
+          description: 'how long the node has waited for its disk'
+        mean_sync_ms:
+          type: integer
+          format: int64
+          minimum: 0
+          description: 'of the last 10 s; 0 if there were fewer than 5 syncs'
         memory_bytes: { $ref: '#/components/schemas/Count' }
         memory_limit_bytes: { $ref: '#/components/schemas/Count' }
         snapshot_due_ms:
           type: integer
+          format: int64
           minimum: 0
           description: 'how long the log has been above `-snapshot-log-mib`'
         snapshot_error: { type: string }
         certificates: { type: array, items: { $ref: '#/components/schemas/CertificateReport' } }
         faults: { type: array, items: { type: string }, description: 'descriptions of up to 8 injected faults' }
-        faults_end_in_ms: { type: integer, minimum: 0, description: '0 if a fault has no lifetime' }
+        faults_end_in_ms: { type: integer, format: int64, minimum: 0, description: '0 if a fault has no lifetime' }
         requests_last_minute: { $ref: '#/components/schemas/Count' }
         watchers: { $ref: '#/components/schemas/Count' }
         leases: { $ref: '#/components/schemas/Count' }
         most_leases_of_one_owner: { $ref: '#/components/schemas/Count' }
         failed_requests:
           type: integer
+          format: int64
           minimum: 0
           description: >-
             client requests of the last 30 s that got a status of 500 or above; the count starts again after a change
             of the leader, and after a problem that explains failed requests
-        answered_requests: { type: integer, minimum: 0, description: 'client requests in the same period' }
-        failing_seconds: { type: integer, minimum: 0, description: 'seconds of that period in which a request failed' }
-        last_failure_status: { type: integer, minimum: 0, description: '0 if `failed_requests` is 0' }
+        answered_requests:
+          type: integer
+          format: int64
+          minimum: 0
+          description: 'client requests in the same period'
+        failing_seconds:
+          type: integer
+          format: int64
+          minimum: 0
+          description: 'seconds of that period in which a request failed'
+        last_failure_status: { type: integer, format: int64, minimum: 0, description: '0 if `failed_requests` is 0' }
         leader_unreachable_ms:
           type: integer
+          format: int64
           minimum: 0
           description: 'how long a follower has been unable to connect to the leader''s gRPC port'
         disk_free_inodes: { $ref: '#/components/schemas/Count' }
-        disk_inodes: { type: integer, minimum: 0, description: '0 if unknown or unlimited' }
+        disk_inodes: { type: integer, format: int64, minimum: 0, description: '0 if unknown or unlimited' }
         memory_rejects_writes:
           type: boolean
           description: 'a write was rejected at a memory limit within the last 10 s, and the data has not shrunk since'
@@ -2412,9 +2442,13 @@ components:
         file_damage_repaired: { type: boolean }
         settings_error: { type: string, description: 'why a file with certificates, keys, tokens or flags is unusable' }
         open_descriptors: { $ref: '#/components/schemas/Count' }
-        descriptor_limit: { type: integer, minimum: 0, description: '0 if unknown or unlimited' }
+        descriptor_limit: { type: integer, format: int64, minimum: 0, description: '0 if unknown or unlimited' }
         resident_memory_bytes: { $ref: '#/components/schemas/Count' }
-        usable_memory_bytes: { type: integer, minimum: 0, description: 'of the machine, or of the control group' }
+        usable_memory_bytes:
+          type: integer
+          format: int64
+          minimum: 0
+          description: 'of the machine, or of the control group'
         lost_directory: { type: boolean, description: 'the node is empty, and peers address it as an older data directory' }
         bootstrap_blocked_by:
           type: array
@@ -2431,8 +2465,8 @@ components:
       required: [flag, lifetime_ms, expires_in_ms, authority, untrusted]
       properties:
         flag: { type: string, description: 'the flag that names the file' }
-        lifetime_ms: { type: integer }
-        expires_in_ms: { type: integer, description: 'negative if the certificate has expired' }
+        lifetime_ms: { type: integer, format: int64 }
+        expires_in_ms: { type: integer, format: int64, description: 'negative if the certificate has expired' }
         authority: { type: string, description: 'the subject of an authority; empty for the node''s own certificate' }
         untrusted: { type: boolean, description: 'no authority in `-tls-ca` has signed this certificate for peers' }
     PeerReport:
@@ -2497,7 +2531,11 @@ components:
         timestamp: { $ref: '#/components/schemas/Timestamp' }
         term: { $ref: '#/components/schemas/Count' }
         commit_index: { $ref: '#/components/schemas/Count' }
-        lag: { type: integer, minimum: 0, description: 'committed entries that the node lacked; 0 if unknown' }
+        lag:
+          type: integer
+          format: int64
+          minimum: 0
+          description: 'committed entries that the node lacked; 0 if unknown'
         reads_per_s: { type: number, minimum: 0 }
         writes_per_s: { type: number, minimum: 0 }
         errors_per_s: { type: number, minimum: 0, description: 'client requests with a status of 500 or above' }

@@ -53,6 +53,10 @@ it("openapi.yaml passes a validator that rejects duplicate and unknown keys", as
   await expect(problemsOf(SPEC.replace("'401':", "'429':"))).rejects.toThrow("duplicated mapping key");
 });
 
+it("every integer has 64 bits, because generated Go and Java clients would otherwise assume 32", () => {
+  expect(SPEC.match(/.*type: integer(?!,?\s+format: int64).*/g)).toBeNull();
+});
+
 it("a generated client compiles, writes and reads", async () => {
   const cluster = await TestCluster.start(["node1"]);
   onTestFinished(() => cluster.stop());
