@@ -248,8 +248,8 @@ paths:
       security: [{ token: [write, read] }, { session: [write, read] }]
       summary: Add to the number in a key, or append to its value
       description: |
-        The operation is atomic. An absent key counts as 0 or as an empty string. An existing key keeps its lease and its
-        deadline, so `ttl_ms` applies only if `add` creates the key.
+        The operation is atomic. An absent key counts as 0 or as an empty string. An existing key keeps its lease and
+        its deadline, so `ttl_ms` applies only if `add` creates the key.
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/IfMatch'
@@ -1920,7 +1920,7 @@ components:
       type: string
       format: byte
       description: >-
-        The value in Base64, instead of `value`. A response has it if the value is not UTF-8. A request may always use it
+        The value in Base64, instead of `value`. A response has it if the value is not UTF-8. Requests may always use it
     KeyTtl:
       type: integer
       format: int64

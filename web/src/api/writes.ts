@@ -50,9 +50,9 @@ export function rejectsOnlyThisAttempt(error: unknown): boolean {
   return error instanceof RequestError && (error.status >= 500 || [401, 403, 408, 410, 429].includes(error.status));
 }
 
-// Looks up the key's current lease or remaining time to live, and adds it to a put. Otherwise the put would make the key
-// permanent. Another client may change either after the lookup. That is safe: the key's version then differs from the
-// put's `expectedVersion`, so the server rejects the put.
+// Looks up the key's current lease or remaining time to live, and adds it to a put. Otherwise the put would make the
+// key permanent. Another client may change either after the lookup. That is safe: the key's version then differs from
+// the put's `expectedVersion`, so the server rejects the put.
 export async function withCurrentExpiry(change: Write): Promise<Write> {
   if (change.op !== "put" || change.expectedVersion === 0) return change;
   try {
