@@ -68,7 +68,7 @@ std::string PathOf(std::string_view name) {
 
 void Register(Router& router, const Asset& asset, const std::string& path) {
   const HttpHandler serve = NonBlocking([&asset](const HttpRequest& request) { return Serve(asset, request); });
-  router.Add("GET", path, serve);
+  router.Add("GET", path, serve, {.ignores_query = true});
 }
 
 }  // namespace

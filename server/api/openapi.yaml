@@ -36,7 +36,7 @@ info:
       are 429.
     * JSON bodies are objects in UTF-8, at most 64 levels deep and with at most 200,000 values. A repeated field
       is an error. The error of a 400 names the field.
-    * Every request gets 400 for a repeated query parameter.
+    * Every request of the API gets 400 for a repeated query parameter.
     * PUT, POST and DELETE ignore no input that could restrict them. They get 400 for an unknown field or query
       parameter, a field that is null, and an `If-…` or `Idempotency-Key` header that is empty or that the operation
       does not list. An operation without a body also accepts `{}`.

@@ -60,7 +60,7 @@ bool ChangesSomething(const HttpRequest& request) {
 }
 
 absl::Status CheckInput(const HttpRequest& request, const AcceptedInput& accepted) {
-  const auto parameters = ParseQuery(request.query());
+  const auto parameters = ParseQuery(accepted.ignores_query ? "" : request.query());
   if (!parameters.ok() || !ChangesSomething(request)) return parameters.status();
   for (const auto& [name, value] : *parameters) {
     if (std::ranges::count(accepted.parameters, name) == 0) return UnexpectedParameter(name, accepted);

@@ -17,6 +17,7 @@ struct AcceptedInput {
   // The headers that restrict an action and that the handler obeys: Idempotency-Key, and those that begin with "If-".
   std::vector<std::string> headers = {};
   std::vector<std::string> parameters = {};  // the names of the query parameters that the handler reads
+  bool ignores_query = false;                // for pages, whose links may carry any parameters of other sites
 };
 
 // Whether the request's method is one that may change something (RFC 9110, section 9.2.1).

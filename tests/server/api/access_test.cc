@@ -316,6 +316,13 @@ TEST(Pages, OnlyTheLabWorkerMayCompileWebAssembly) {
   EXPECT_THAT(allowed, ::testing::ElementsAre(::testing::MatchesRegex("/assets/engine-[0-9a-f]+\\.js")));
 }
 
+TEST(Pages, OpenWithAnyQuery) {
+  Router router;
+  RegisterAssets(router);
+  for (const char* link : {"/?utm=1&utm=2", "/lab?q=100%"})
+    EXPECT_EQ(router.HandleLocally({.method = "GET", .target = link}).status, 200) << link;
+}
+
 TEST(Pages, RunNoInlineScripts) {
   Router router;
   RegisterAssets(router);
