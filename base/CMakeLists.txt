@@ -6,7 +6,7 @@ endif()
 add_subdirectory(os)
 add_subdirectory(net)
 
-add_library(raftly_json STATIC json.cc json_writer.cc utf8.cc)
+add_library(raftly_json STATIC json.cc json_bytes.cc json_writer.cc utf8.cc)
 target_link_libraries(raftly_json PUBLIC raftly_options absl::status $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>
                                   PRIVATE absl::strings)
 

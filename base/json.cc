@@ -9,7 +9,6 @@
 #include <set>
 #include <type_traits>
 
-#include "absl/strings/escaping.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
@@ -508,29 +507,6 @@ void JsonObject::Fail(std::string_view name, const std::string& text, absl::Stat
 
 void JsonObject::RejectUnknownFields() const {
   if (value_ != nullptr) document_->RejectUnknownFields(*value_);
-}
-
-void AppendBytesField(std::string& out, std::string_view name, std::string_view bytes) {
-  out.append("\"").append(name);
-  if (IsUtf8(bytes)) return AppendJsonString(out.append("\":"), bytes);
-  absl::StrAppend(&out, "_base64\":\"", absl::Base64Escape({bytes.data(), bytes.size()}), "\"");
-}
-
-std::optional<std::string> FindBytes(const JsonObject& object, std::string_view name) {
-  std::optional<std::string> bytes = object.Find<std::string>(name);
-  const std::string alternative = std::string(name) + "_base64";
-  const auto encoded = object.Find<std::string_view>(alternative);
-  if (!encoded) return bytes;
-  if (bytes) object.Fail(alternative, absl::StrCat("must not be used together with \"", std::string(name), "\""));
-  if (!absl::Base64Unescape({encoded->data(), encoded->size()}, &bytes.emplace()))
-    object.Fail(alternative, "is not valid Base64");
-  return bytes;
-}
-
-std::string GetBytes(const JsonObject& object, std::string_view name) {
-  std::optional<std::string> bytes = FindBytes(object, name);
-  if (!bytes) object.Fail(name, "is missing");
-  return std::move(bytes).value_or("");
 }
 
 }  // namespace raftly

@@ -189,13 +189,4 @@ class JsonObject {
   Value* value_ = nullptr;
 };
 
-// JSON strings can hold only UTF-8. So a field NAME that may contain any bytes has the alternative NAME_base64.
-
-// Appends "NAME":"…" if `bytes` is UTF-8, and otherwise "NAME_base64":"…".
-void AppendBytesField(std::string& out, std::string_view name, std::string_view bytes);
-// Reads either field, and returns nullopt if both are absent. Reports an error if both are present.
-std::optional<std::string> FindBytes(const JsonObject& object, std::string_view name);
-// The same for a required field.
-std::string GetBytes(const JsonObject& object, std::string_view name);
-
 }  // namespace raftly

@@ -328,7 +328,7 @@ void SimDisk::Wipe() {
   locks_.clear();
 }
 
-void SimDisk::Inflict(Damage damage, const std::string& path, uint64_t offset) {
+void SimDisk::Inflict(Damage damage, const std::string& path, uint64_t offset, std::optional<int> bit) {
   Inode& inode = *files_.at(path);
   RAFTLY_CHECK(offset < inode.current.size(), "the damage must lie within the file");
   if (!inode.undamaged) inode.undamaged = inode.durable;
@@ -345,17 +345,17 @@ void SimDisk::Inflict(Damage damage, const std::string& path, uint64_t offset) {
       inode.deleted = true;
       return;
     default:
-      return Overwrite(inode, offset, damage);
+      return Overwrite(inode, offset, damage, bit);
   }
 }
 
 // Changes one bit at `offset`, or the whole sector around it.
-void SimDisk::Overwrite(Inode& inode, uint64_t offset, Damage damage) {
+void SimDisk::Overwrite(Inode& inode, uint64_t offset, Damage damage, std::optional<int> bit) {
   if (!inode.undamaged) inode.undamaged = inode.durable;
   const bool one_bit = damage == Damage::kFlippedBit;
   const uint64_t begin = one_bit ? offset : offset / kSector * kSector;
   for (uint64_t at = begin; at < begin + (one_bit ? 1 : kSector); ++at) {
-    const auto noise = static_cast<char>(one_bit ? 1 << offset % 8 : random_.Below(256));
+    const auto noise = static_cast<char>(one_bit ? 1 << bit.value_or(offset % 8) : random_.Below(256));
     for (std::string* image : {&inode.durable, &inode.current}) {
       if (at < image->size())
         (*image)[at] = damage == Damage::kZeroedSector ? '\0' : static_cast<char>((*image)[at] ^ noise);

@@ -123,8 +123,8 @@ class SimDisk : public FileSystem {
   void TearLastWrites() { tears_ = true; }
 
   // ---- Damage. The disk remembers what a damaged file would contain otherwise, for the checkers.
-  // Requires: the file exists, and is longer than `offset`.
-  void Inflict(Damage damage, const std::string& path, uint64_t offset);
+  // Requires: the file exists, and is longer than `offset`. By default, the offset also decides which bit flips.
+  void Inflict(Damage damage, const std::string& path, uint64_t offset, std::optional<int> bit = {});
   // Whether a process can read the undamaged contents of the file between these offsets.
   bool IsIntact(const std::string& path, uint64_t from = 0, uint64_t to = UINT64_MAX) const;
   // Returns the synced contents of all files by path, as they would be without damage. The views are valid until the
@@ -173,7 +173,7 @@ class SimDisk : public FileSystem {
   bool CanGrow(const Inode& inode, uint64_t size) const;
   void LosePower(Inode& inode);
   void SurviveInPart(Inode& inode, const Change& change, uint32_t garbled_permille);
-  void Overwrite(Inode& inode, uint64_t offset, Damage damage);
+  void Overwrite(Inode& inode, uint64_t offset, Damage damage, std::optional<int> bit = {});
   // Returns nullptr if a process would not find the file.
   std::shared_ptr<Inode> Find(const std::string& path) const;
   // Returns false if the crash that BeginCrash has announced prevents this sync.

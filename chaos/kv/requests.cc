@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "base/json.h"
+#include "base/json_bytes.h"
 #include "chaos/kv/kv_machine.h"
 #include "server/kv/store/command.h"
 #include "server/kv/store/command_text.h"

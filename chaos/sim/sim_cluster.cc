@@ -613,8 +613,9 @@ std::string SimCluster::DamageFile(int node, SimDisk::Damage damage, DamagedFile
   return path;
 }
 
-void SimCluster::DamageFile(int node, SimDisk::Damage damage, const std::string& path, uint64_t offset) {
-  disk(node).Inflict(damage, path, offset);
+void SimCluster::DamageFile(int node, SimDisk::Damage damage, const std::string& path, uint64_t offset,
+                            std::optional<int> bit) {
+  disk(node).Inflict(damage, path, offset, bit);
   machines_[node]->damaged = true;
   if (!up(node)) return;
   machines_[node]->run->disk_was_damaged = true;
@@ -627,7 +628,7 @@ bool SimCluster::DamageText(int node, SimDisk::Damage damage, const std::string&
   for (const auto& [path, contents] : disk(node).Contents()) {
     const size_t at = disk(node).DurableContents(path).rfind(text);
     if (at == std::string::npos || path == wal::LogEndPath(ConfigOf(node).data_dir)) continue;
-    DamageFile(node, damage, path, at + text.size() - 1);
+    DamageFile(node, damage, path, at + text.size() - 1, /*bit=*/0);
     found = true;
   }
   return found;

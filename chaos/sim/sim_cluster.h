@@ -166,7 +166,8 @@ class SimCluster {
   // Damages a random file of the node at a random offset, whether or not the node is running. Returns the file's path,
   // or "" if the node has no such file.
   std::string DamageFile(int node, SimDisk::Damage damage, DamagedFiles which = DamagedFiles::kAny);
-  void DamageFile(int node, SimDisk::Damage damage, const std::string& path, uint64_t offset);
+  void DamageFile(int node, SimDisk::Damage damage, const std::string& path, uint64_t offset,
+                  std::optional<int> bit = {});
   // Damages each file of the node whose durable contents include `text`, at the end of the last occurrence, but spares
   // raft.end. Returns false if there is no such file. `text` must not be empty.
   bool DamageText(int node, SimDisk::Damage damage, const std::string& text);

@@ -42,7 +42,7 @@ engine_part(transport transport/*.cc)
 engine_part(adapter raft/adapter/*.cc EXCEPT adapter.cc)  # The adapter catches exceptions, which WebAssembly lacks.
 engine_part(node raft/state/*.cc raft/membership/*.cc raft/repair/*.cc raft/node/*.cc)
 engine_part(storage raft/storage/*.cc raft/storage/wal/*.cc)
-engine_part(json base/flags.cc base/json.cc base/json_writer.cc base/net/address.cc base/utf8.cc)
+engine_part(json base/flags.cc base/json*.cc base/net/address.cc base/utf8.cc)
 engine_part(core raft/core/*.cc)
 
 if(CMAKE_SYSTEM_PROCESSOR STREQUAL wasm32)

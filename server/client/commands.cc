@@ -16,6 +16,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "base/json.h"
+#include "base/json_bytes.h"
 #include "base/json_writer.h"
 #include "base/terminal.h"
 #include "base/utf8.h"

@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/json.h"
+#include "base/json_bytes.h"
 #include "base/json_writer.h"
 #include "base/net/tls_files.h"
 #include "base/utf8.h"

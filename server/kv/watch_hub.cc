@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "base/json_bytes.h"
 #include "base/json_writer.h"
 
 namespace raftly {

@@ -39,7 +39,7 @@ TEST(KvApplication, DescribesItsWorkload) {
   EXPECT_THAT(KvApplication({.complex_clients = 2}, {}).DescribeWorkload(),
               ::testing::MatchesRegex("[0-9]+ appends and [0-9]+ adds of 1000 writes; 2 of the clients use the whole "
                                       "API, with [0-9]+ conditions and [0-9]+ transactions of 1000 writes, and leases "
-                                      "in [0-9]+ of 1000 operations; the cluster "
+                                      "in [0-9]+ and expiring keys in [0-9]+ of 1000 operations; the cluster "
                                       "clock advances every [0-9]+ms, responses are kept for [0-9]+ms"));
 }
 

@@ -154,7 +154,9 @@ TEST_F(OpenApi, RepeatedQueryParametersAre400) {
     const std::string target = TargetOf(operation);
     const bool has_query = target.find('?') != std::string::npos;
     const Answer answer = AskNode(operation.method, target + (has_query ? "&" : "?") + "a=1&a=2", operation.body);
-    EXPECT_EQ(answer.status, 400) << operation.name();
+    const bool is_file = ::testing::Value(
+        operation.name(), ::testing::MatchesRegex("GET /(api/openapi.yaml|assets/.*|favicon.svg|lab.*)?"));
+    EXPECT_EQ(answer.status, is_file ? 200 : 400) << operation.name();
     // An operation without parameters may leave this status to its `default` response.
     EXPECT_TRUE(!has_query || operation.Describes(400)) << operation.name();
   }

@@ -114,7 +114,8 @@ void CheckKvRequest(const HttpRequest& request) {
   if (kv_request->is_read()) return;
   const Command command = DecodeCommand(kv_request->write.command);
   RAFTLY_CHECK(command.op != Command::Op::kNoOp, "an accepted write has no effect");
-  RAFTLY_CHECK(command.key == kv_request->key, "the command writes to a different key than the request");
+  const std::string_view path = request.path() == kTransactionPath ? "" : request.path().substr(sizeof kKeysPrefix - 1);
+  RAFTLY_CHECK(command.key == *PercentDecode(path), "the command writes to a different key than the request");
   const std::string_view key = request.header("Idempotency-Key");
   RAFTLY_CHECK(command.idempotency_key == key.substr(0, key.find("@index=")),
                "the command has a different Idempotency-Key than the request");

@@ -9,7 +9,7 @@ import subprocess
 import tempfile
 import unittest
 
-from support import free_ports, main, program, single_node
+from support import ROOT, free_ports, main, program, single_node
 
 PROGRAMS = ("server", "client", "scenarios", "lab", "sim", "load", "soak")
 # The lines of a log or a trace begin with a time. They stay whole, so that a search finds them.
@@ -85,6 +85,13 @@ class TerminalTest(unittest.TestCase):
         self.assertIn("split-brain-2011", scenarios)
         self.assert_fit(*(f"scenarios {name}" for name in scenarios), "scenarios --all")
         self.assert_fit("lab list", "lab show ack-before-quorum", "sim --seed 1", "sim --seed 1 --without quorum_commit")
+
+    def test_readme_quotes_the_scenario_exactly(self):
+        quoted = re.findall(r"^ +\d+ ms .*\n(?: {12}.*\n)*", (ROOT / "README.md").read_text(), re.M)
+        self.assertTrue(quoted)
+        output = subprocess.run([program("raftly-scenarios"), "split-brain-2011"], capture_output=True, text=True).stdout
+        for step in quoted:
+            self.assertIn(step, output)
 
     def test_output_about_a_node_fits(self):
         with tempfile.TemporaryDirectory() as data:

@@ -11,6 +11,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/json.h"
+#include "base/json_bytes.h"
 #include "base/parse_number.h"
 #include "server/api/kv/lease_request.h"
 #include "server/http/url.h"

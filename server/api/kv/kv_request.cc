@@ -9,6 +9,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "base/json.h"
+#include "base/json_bytes.h"
 #include "base/parse_number.h"
 #include "base/utf8.h"
 #include "server/api/access/roles.h"

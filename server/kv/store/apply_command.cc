@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/json.h"
+#include "base/json_bytes.h"
 #include "base/parse_number.h"
 #include "raftly/advanced/check.h"
 

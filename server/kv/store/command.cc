@@ -40,8 +40,6 @@ enum class Tag : uint8_t {
   kIdempotencyIndex,
 };
 
-constexpr size_t kFieldHeaderBytes = sizeof(Tag) + sizeof(uint32_t);
-
 template <class T, class Type>
 concept MaybeConst = std::same_as<std::remove_const_t<T>, Type>;
 
@@ -141,7 +139,7 @@ struct Codec {
     bool valid = true;
     while (valid && !data.empty()) {
       const auto found = static_cast<Tag>(data.front());
-      data.remove_prefix(sizeof found);
+      data.remove_prefix(1);
       const auto field = TakeSized(data);
       if (!field) return false;
       VisitFields(fields, [&](Tag tag, auto& value) {
@@ -250,7 +248,7 @@ absl::Status CheckCommand(const Command& command) {
 
 std::string EncodeCommand(const Command& command) {
   std::string out;
-  out.reserve(command.key.size() + command.value.size() + command.idempotency_key.size() + 16 * kFieldHeaderBytes);
+  out.reserve(command.key.size() + command.value.size() + command.idempotency_key.size() + 80);
   VisitFields(command, [&](Tag tag, const auto& value) {
     if (tag != Tag::kFingerprint) return Codec::WriteField(out, tag, value);
     // The fingerprint covers the preceding fields, and so not the index: a process that repeats the write of another

@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/json.h"
+#include "base/json_bytes.h"
 #include "server/kv/store/command.h"
 
 namespace raftly {

@@ -72,7 +72,7 @@ class OpenConnection : public ::testing::TestWithParam<bool> {
     server_->set_keep_alive_timeout(kTestTimeout.count());
     server_->Get("/keys/(.*)", [](const httplib::Request& request, httplib::Response& response) {
       response.set_header("ETag", '"' + std::to_string(request.remote_port) + '"');
-      response.set_content(R"({"value":")" + request.matches[1].str() + R"("})", "application/json");
+      response.set_content(request.matches[1].str(), "text/plain");
     });
     server_->Get("/api/watch", [this](const auto& request, auto& response) { ServeWatch(request, response); });
     const std::string address = "127.0.0.1:" + std::to_string(server_->bind_to_any_port("127.0.0.1"));
@@ -244,7 +244,7 @@ TEST(HostName, CertificateForAnotherHostIsRefusedAtOnce) {
 }
 
 TEST(ReusedConnection, ResponseThatArrivesWhileItIsIdleIsNotReturned) {
-  const auto value = [](const std::string& text) { return RawResponse(200, R"({"value":")" + text + R"("})"); };
+  const auto value = [](const std::string& text) { return RawResponse(200, text); };
   ScriptedServer server({KeepOpen(value("first")), value("next")});
   const auto client = OpenClient({server.address()});
   ASSERT_EQ(client->Get("first")->value, "first");
@@ -259,7 +259,7 @@ TEST(ForeignResponses, RequestIsRepeatedAtNextNode) {
     const ScriptedServer proxy({ForeignResponse(status, R"({"value":"foreign"})")});
     const ScriptedServer node({RawResponse(200, R"({"value":"7"})")});
     const auto open = [&] { return OpenClient({proxy.address(), node.address()}); };
-    EXPECT_EQ(open()->Get("k").value_or(VersionedValue()).value, "7") << status;
+    EXPECT_EQ(open()->Get("k").value_or(VersionedValue()).value, R"({"value":"7"})") << status;
     EXPECT_EQ(open()->Add("k", 7).value_or(VersionedValue()).value, "7") << status;
     EXPECT_EQ(open()->ServerStatus().value_or(""), R"({"value":"7"})") << status;
   }

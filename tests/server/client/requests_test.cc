@@ -41,18 +41,16 @@ TEST_F(Requests, OptionsThatACallCannotObeyAreNotDropped) {
 }
 
 TEST_F(Requests, GetReturnsValueAndVersion) {
-  const auto value =
-      Answered(RawResponse(200, R"({"key":"a/b \u2603","value":"\u2603"})", "ETag: \"12\"\r\n"), "secret")
-          .Get("a/b \u2603");
+  const auto value = Answered(RawResponse(200, "\xFF\n", "ETag: \"12\"\r\n"), "secret").Get("a/b \u2603");
   ASSERT_TRUE(value.ok()) << value.status();
-  EXPECT_EQ(value->value, "\u2603");
+  EXPECT_EQ(value->value, "\xFF\n");
   EXPECT_EQ(value->version, 12U);
-  EXPECT_EQ(asked().line, "GET /keys/a%2Fb%20%E2%98%83 HTTP/1.1");
+  EXPECT_EQ(asked().line, "GET /keys/a%2Fb%20%E2%98%83?raw HTTP/1.1");
   EXPECT_EQ(asked().Header("authorization"), "Bearer secret");
   EXPECT_EQ(asked().Header("idempotency-key"), "") << "reads have no idempotency key";
   EXPECT_EQ(Answered(RawResponse(404, R"({"error":"no such key"})")).Get("k", {.stale = true}).status().code(),
             absl::StatusCode::kNotFound);
-  EXPECT_EQ(asked().line, "GET /keys/k?consistency=stale HTTP/1.1");
+  EXPECT_EQ(asked().line, "GET /keys/k?raw&consistency=stale HTTP/1.1");
 }
 
 TEST_F(Requests, WriteWhoseValueWasDroppedSucceeds) {
@@ -68,8 +66,8 @@ TEST_F(Requests, WriteWhoseValueWasDroppedSucceeds) {
 
 TEST_F(Requests, WritesReturnNewVersion) {
   EXPECT_EQ(*Answered(RawResponse(200, "", "ETag: \"3\"\r\n")).Put("k", "a \"quote\""), 3U);
-  EXPECT_EQ(asked().line, "PUT /keys/k HTTP/1.1");
-  EXPECT_EQ(asked().body, R"({"value":"a \"quote\""})");
+  EXPECT_EQ(asked().line, "PUT /keys/k?raw HTTP/1.1");
+  EXPECT_EQ(asked().body, "a \"quote\"");
   EXPECT_EQ(*Answered(RawResponse(200)).Delete("k"), 0U) << "without an ETag";
   EXPECT_EQ(asked().line, "DELETE /keys/k HTTP/1.1");
   const auto sum = Answered(RawResponse(200, R"({"value":"-3","version":4})", "ETag: \"4\"\r\n")).Add("k", -5);
@@ -127,9 +125,26 @@ TEST_F(Requests, TransactionSendsStepsAndReturnsResults) {
   EXPECT_EQ(result->results[1].version, 8U);
 }
 
+TEST_F(Requests, CarryAnyBytesAndATimeToLive) {
+  const std::chrono::seconds ttl(5);
+  const std::string value = RawResponse(200, R"({"value_base64":"/w==","version":4})");
+  EXPECT_TRUE(Answered(value).Put("k", "\xFF", {.ttl = ttl}).ok());
+  EXPECT_EQ(asked().line, "PUT /keys/k?raw&ttl_ms=5000 HTTP/1.1");
+  EXPECT_TRUE(Answered(value).Add("k", 1, {.ttl = ttl}).ok());
+  EXPECT_EQ(asked().body, R"({"add":1,"ttl_ms":5000})");
+  EXPECT_EQ(Answered(value).Append("k", "\xFF")->value, "\xFF");
+  EXPECT_EQ(asked().body, R"({"append_base64":"/w=="})");
+  const auto result =
+      Answered(RawResponse(200, R"({"succeeded":true,"results":[{"op":"get","key":"k","value_base64":"/w=="}]})"))
+          .Transact({.then = {{.op = Step::Op::kPut, .key = "k", .value = "\xFF", .ttl = ttl}}});
+  EXPECT_EQ(result->results.at(0).value, "\xFF");
+  EXPECT_THAT(asked().body, HasSubstr(R"("value_base64":"/w==","ttl_ms":5000})"));
+  EXPECT_TRUE(absl::IsInvalidArgument(Answered(value).Delete("k", {.ttl = ttl}).status()));
+}
+
 TEST_F(Requests, InvalidResponsesAreErrors) {
-  EXPECT_FALSE(Answered(RawResponse(200, "nonsense")).Get("k").ok());
-  EXPECT_FALSE(Answered(RawResponse(200, R"({"key":"k"})")).Get("k").ok());
+  EXPECT_FALSE(Answered(RawResponse(200, "nonsense")).Add("k", 1).ok());
+  EXPECT_FALSE(Answered(RawResponse(200, R"({"key":"k"})")).Add("k", 1).ok());
   const auto page = Answered(RawResponse(200, R"({"keys":[{"value":"1"}],"next":null,"index":9})")).List({});
   EXPECT_THAT(std::string(page.status().message()), HasSubstr("\"keys[0].key\""));
   EXPECT_FALSE(Answered(RawResponse(200, R"({"succeeded":true})")).Transact({}).ok());

@@ -12,6 +12,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
+#include "base/json_bytes.h"
 #include "server/kv/store/kv_store.h"
 #include "tests/support/commands.h"
 
