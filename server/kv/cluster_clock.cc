@@ -40,22 +40,26 @@ class ClusterClock::Timer : public std::enable_shared_from_this<Timer> {
     const KvStats stats = store_.stats();
     const Duration elapsed = Measure(stats.clock_ms);
     const bool busy = stats.leases > 0 || stats.expiring_keys > 0 || stats.idempotency_records > limits_.keys;
-    const Duration interval = stats.has_overdue_keys ? intervals_.overdue : intervals_.busy;
-    const bool due = busy ? elapsed >= interval : stats.idempotency_records > 0 && elapsed >= intervals_.idle;
+    const bool due = busy ? elapsed >= intervals_.busy : stats.idempotency_records > 0 && elapsed >= intervals_.idle;
     if (!due) {
+      // This tick adds no time, so the measurement need not pause, and the deletions delay no lease.
+      if (measurement_ && stats.has_overdue_keys) return ProposeTick(stats.clock_ms, {}, intervals_.overdue);
       if (measurement_ && !busy && stats.idempotency_records == 0) measurement_->elapsed = {};
-      return PollAfter(interval);
+      return PollAfter(busy ? intervals_.busy - elapsed : intervals_.busy);
     }
     // Pause the time measurement until the clock update below is applied or fails, so that no lease expires early.
     // Example: the update takes 2 s to enter the log, and a lease renewal enters just before it. Without the pause, the
     // next update would count those 2 s against the lease, although they passed before the renewal.
     measurement_.reset();
-    const auto by_ms = static_cast<uint64_t>(elapsed / std::chrono::milliseconds(1));
+    ProposeTick(stats.clock_ms, elapsed, /*then_wait=*/{});
+  }
+
+  void ProposeTick(uint64_t from_ms, Duration by, Duration then_wait) {
+    const auto by_ms = static_cast<uint64_t>(by / std::chrono::milliseconds(1));
     consensus_.Propose(
-        EncodeCommand({.op = Command::Op::kClock, .tick = {stats.clock_ms, by_ms, limits_}}),
-        loop_.Now() + kProposalTimeout, [self = shared_from_this()](const auto&) { self->PollAfter({}); },
-        Batching::kImmediate, Effect::kShrinksState,
-        /*features=*/0);
+        EncodeCommand({.op = Command::Op::kClock, .tick = {from_ms, by_ms, limits_}}), loop_.Now() + kProposalTimeout,
+        [self = shared_from_this(), then_wait](const auto&) { self->PollAfter(then_wait); }, Batching::kImmediate,
+        Effect::kShrinksState, /*features=*/0);
   }
 
   // Returns how much time to add to the cluster's replicated clock, which now shows `clock_ms`. The measurement starts

@@ -21,8 +21,7 @@ struct TickIntervals {
   // The interval while leases or keys with a time to live exist, or there are too many idempotency records.
   Duration busy = std::chrono::seconds(1);
   Duration idle = std::chrono::seconds(30);
-  // The interval while more keys have expired than one tick deletes. The clock stands still while a tick is being
-  // committed, so a shorter one would delay the leases.
+  // The pause between further ticks, which add no time, while more keys have expired than one tick deletes.
   Duration overdue = std::chrono::milliseconds(100);
 };
 

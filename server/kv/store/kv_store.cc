@@ -222,6 +222,7 @@ WriteOutcome KvStore::Execute(Command& command, Index at, Effects& effects) {
       return ChangeLease(command, at, effects);
     case Command::Op::kClock:
       AdvanceClock(command.tick, effects);
+      DeleteOverdueKeys(effects);
       break;
     case Command::Op::kNoOp:
       break;
@@ -283,14 +284,18 @@ void KvStore::AdvanceClock(const ClockTick& tick, Effects& effects) {
   state_->last_tick.Set(State::Clock::kId, State::Clock{now_ms, tick.limits});
   state_->idempotency.OnTick(now_ms);
   state_->idempotency.Expire(now_ms, tick.limits, kExpiriesPerTick);
-  for (const auto& [expires_ms, key] : state_->deadlines) {
-    if (expires_ms > now_ms || effects.keys.size() == kExpiriesPerTick) break;
-    effects.keys.emplace(key, std::nullopt);
-  }
   MutexLock lock(mutex_);
   state_->leases.OnTick(now_ms);
   effects.ended_leases = state_->leases.Expired(now_ms, kExpiriesPerTick);
   stats_.expired_leases += effects.ended_leases.size();
+}
+
+void KvStore::DeleteOverdueKeys(Effects& effects) const {
+  const uint64_t now_ms = state_->clock().now_ms;
+  for (const auto& [expires_ms, key] : state_->deadlines) {
+    if (expires_ms > now_ms || effects.keys.size() == kExpiriesPerTick) break;
+    effects.keys.emplace(key, std::nullopt);
+  }
 }
 
 // Makes all effects of a log entry visible at once. Slow work stays outside the lock, so that it does not block reads:

@@ -97,6 +97,7 @@ class KvStore : public RawStateMachine {
   bool FitsIntoLeases(const Changes& changes) const;
   WriteOutcome ChangeLease(const Command& command, Index at, Effects& effects);
   void AdvanceClock(const ClockTick& tick, Effects& effects);
+  void DeleteOverdueKeys(Effects& effects) const;
   void Commit(Effects& effects, Index at);
   void Replace(std::shared_ptr<State> state, Index applied);
   void Publish(Index applied) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);

@@ -66,12 +66,13 @@ TEST_F(ReplicatedClock, KeyThatIsWrittenAfterAnIdlePeriodGetsItsWholeTimeToLive)
   EXPECT_FALSE(store_.Find("k"));
 }
 
-TEST_F(ReplicatedClock, TicksFasterWhileKeysAreOverdue) {
-  for (int i = 0; i < 30'001; ++i) store_.Run(WithTtl(EncodePut(std::to_string(i), "v"), 1000));
-  node_.loop.Advance(2s + 300ms);
-  EXPECT_EQ(store_.size(), 0u);
-  node_.loop.Advance(999ms);
-  EXPECT_EQ(now_ms(), 2300u);
+TEST_F(ReplicatedClock, KeepsItsPaceWhileOverdueKeysAreDeleted) {
+  node_.commit_time = 100ms;
+  store_.Run(WithTtl(EncodePut("later", "v"), 100'000));
+  for (int i = 0; i < 70'001; ++i) store_.Run(WithTtl(EncodePut(std::to_string(i), "v"), 1000));
+  node_.loop.Advance(4 * (1s + node_.commit_time));
+  EXPECT_EQ(store_.size(), 1u);
+  EXPECT_EQ(now_ms(), 4000u);
 }
 
 TEST_F(ReplicatedClock, TicksOnlyAsOftenAsExpiryRequires) {

@@ -89,7 +89,7 @@ TEST_F(Expiry, LockDoesNotWaitForOverdueKeys) {
   EXPECT_FALSE(store_.Find("lock"));
   EXPECT_EQ(store_.size(), 15'000u) << "reads still see the overdue keys";
   EXPECT_TRUE(store_.stats().has_overdue_keys);
-  for (int i = 0; i < 2; ++i) store_.Pass(1);
+  for (int i = 0; i < 2; ++i) store_.Run(EncodeClock(store_.stats().clock_ms, 0, {}));
   EXPECT_EQ(store_.size(), 0u);
   EXPECT_FALSE(store_.stats().has_overdue_keys);
 }
