@@ -96,6 +96,7 @@ for group in "$@"; do
       command -v chromium chromium-browser google-chrome >/dev/null || packages+=(chromium)
       command -v nginx /usr/sbin/nginx >/dev/null || packages+=(nginx)
       ;;
+    pictures) packages+=(fonts-inter fonts-jetbrains-mono imagemagick xterm xvfb xauth) ;;
     firefox) command -v firefox-esr firefox >/dev/null || packages+=(firefox-esr) ;;
     engine)
       tools+=(cmake ninja clang++-19 wasm-ld-19 zopfli apt-get dpkg-source)

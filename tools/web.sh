@@ -9,7 +9,8 @@
 #   web.sh e2e            tests the page in Chromium with real clusters of build/release/bin/raftly-server
 #   web.sh engine         used by `engine.sh test`: tests the lab's engine, the static site and saved pages
 #   web.sh site           writes the lab and the documentation to build/site; SITE_URL is its public address
-#   web.sh screenshots    builds the server, and creates the pictures in docs/ with Chromium and ImageMagick
+#   web.sh screenshots [PATTERN]
+#                         builds the server, and creates the pictures in docs/, or those whose description matches
 #
 # The tests write JUnit reports to web/reports/unit.xml and web/reports/e2e.xml, and finally print "N passed, N failed".
 # Without Chromium, e2e and screenshots are skipped with a message. Requires Node 18 or later.
@@ -120,10 +121,16 @@ case ${1:-} in
     node scripts/summary.mjs reports/engine.xml && exit $failed
     ;;
   screenshots)
+    ../tools/deps.sh web pictures
+    for font in Inter 'JetBrains Mono'; do
+      fc-list --quiet "$font" || { echo "web.sh screenshots: install the font $font" >&2; exit 1; }
+    done
+    export FONTCONFIG_FILE=$PWD/e2e/fonts.conf
     build_programs
     needs_browser screenshots
     needs_node
-    npx --no-install vitest run --config e2e/screenshots.config.ts
+    npx --no-install vitest run --config e2e/screenshots.config.ts ${2:+--testNamePattern "$2"}
+    [[ -n ${2:-} ]] || xvfb-run --auto-servernum --server-args '-screen 0 1920x2000x24' ../tools/terminals_picture.sh
     ;;
   *)
     echo 'usage: web.sh build|check|format|test|unit|e2e|engine|site|screenshots' >&2

@@ -30,7 +30,7 @@ async function shoot(
 
 // Stops the page's clock for each frame, so that the animation does not depend on the speed of the computer.
 it(
-  "the front page without and with the rule, as an animation; this needs ImageMagick and the font Roboto",
+  "the front page without and with the rule, as an animation",
   { timeout: 900_000 },
   async () => {
     const lab = await LabPage.open(browser, "about:blank", { viewport: { width: 1200, height: 800 } });

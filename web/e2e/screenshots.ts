@@ -1,6 +1,6 @@
 // Takes the screenshots in docs/ of the dashboard, with real clusters.
 import { execFileSync } from "node:child_process";
-import type { Browser, BrowserContextOptions } from "playwright-core";
+import type { Browser, BrowserContextOptions, PageScreenshotOptions } from "playwright-core";
 import { afterAll, afterEach, beforeAll, beforeEach, it } from "vitest";
 import type { History } from "../src/api/health";
 import { TestCluster } from "./support/cluster";
@@ -40,10 +40,10 @@ async function write(count: number, to = cluster): Promise<void> {
 }
 
 // Takes a screenshot at a moment when messages are in flight. A palette keeps the file small.
-async function shoot(name: string): Promise<void> {
+async function shoot(name: string, options: PageScreenshotOptions = {}): Promise<void> {
   await dashboard.page.locator("[data-pulse]").first().waitFor({ state: "attached" });
   await dashboard.page.waitForTimeout(350);
-  const input = await dashboard.page.screenshot();
+  const input = await dashboard.page.screenshot(options);
   execFileSync("convert", ["png:-", "+dither", "-colors", "256", "-strip", `${DOCS}${name}.png`], { input });
 }
 
@@ -90,7 +90,8 @@ it("a scenario after the election, while the old leader is still isolated", asyn
   await dashboard.page.locator('[data-scenario] li[data-status="done"]').nth(3).waitFor();
   await dashboard.waitForPill("voters", "2/3");
   await dashboard.page.waitForTimeout(700);
-  await shoot("dashboard-failure");
+  // Without the events, the text is legible at the width of a README on GitHub, which is 830 pixels.
+  await shoot("dashboard-failure", { clip: { x: 0, y: 46, width: 958, height: 504 } });
 });
 
 it("the confirmation of a fault", async () => {
