@@ -12,7 +12,7 @@ cd "$(dirname "$0")/.."
 steps=(version ci engine lint files debian containers arm64 upgrade openapi portable debian13 newest macos asan tsan
        mutants sim conformance exhaustive hostile libraries fuzz soak)
 results=build/release-check
-first_supported=7a29f5eb  # has the protocol and formats of 0.1.0, and stands in for a release until one is tagged
+first_supported=aa2c2c55  # has the protocol and formats of 0.1.0, and stands in for a release until one is tagged
 version=$(sed -n 's/^project(raftly VERSION \([0-9.]*\).*/\1/p' CMakeLists.txt)
 dated_heading='^## \[[0-9.]+\] - [0-9]{4}-[0-9]{2}-[0-9]{2}$'
 
