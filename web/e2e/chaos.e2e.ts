@@ -46,7 +46,7 @@ it("isolates a follower", async () => {
   await expect.poll(() => problems.allInnerTexts()).toEqual([expect.stringContaining("injected fault is the likely")]);
   await dashboard.press("Heal");
   await dashboard.waitForTimelineEvent("problem_ended", target);
-  const events = dashboard.page.locator('[role="log"] [data-kind]', { hasText: /fault|acknowledged|cut off/ });
+  const events = dashboard.page.locator('[role="log"] [data-kind]', { hasText: /Fault|acknowledged|cut off/ });
   await expect
     .poll(() => events.evaluateAll((rows) => rows.map((row) => row.dataset["kind"])))
     .toEqual(["problem_ended", "fault_removed", "problem_began", "fault_injected"]);

@@ -29,48 +29,42 @@ async function shoot(
 }
 
 // Stops the page's clock for each frame, so that the animation does not depend on the speed of the computer.
-it(
-  "the front page without and with the rule, as an animation",
-  { timeout: 900_000 },
-  async () => {
-    const lab = await LabPage.open(browser, "about:blank", { viewport: { width: 1200, height: 800 } });
-    const { page } = lab;
-    await page.clock.install({ time: 0 });
-    await page.clock.pauseAt(60_000);
-    await page.goto(`${server.url}/lab`);
-    const folder = temporaryFolder();
-    const frames: string[] = [];
-    const addFrame = async (ms: number) => {
-      const path = join(folder, `${frames.length}.png`);
-      await page.screenshot({ path, clip: { x: 515, y: 70, width: 608, height: 450 }, animations: "disabled" });
-      frames.push("-delay", `${ms / 10}`, path);
-    };
-    // The animation is half again as fast as the page.
-    const play = async () => {
-      await expect
-        .poll(async () => (await page.clock.runFor(16), page.locator("[data-player=playing]").count()))
-        .toBe(1);
-      const advance = async () => (
-        await addFrame(80),
-        await page.clock.runFor(120),
-        page.locator("[data-player=paused]").count()
-      );
-      await expect.poll(advance, { interval: 1, timeout: 300_000 }).toBe(1);
-    };
-    await play();
-    await addFrame(1500);
-    await page.getByRole("button", { name: "Cut the leader’s cable" }).press("Enter");
-    await play();
-    await page.getByText("The order is gone").waitFor();
-    await addFrame(3000);
-    await page.getByRole("switch").press("Space");
-    await play();
-    await page.getByText("The order is safe").waitFor();
-    await addFrame(6000);
-    execFileSync("convert", [...frames, "-fuzz", "1%", "-layers", "Optimize", inRepository("docs/lost-write.gif")]);
-    await lab.close();
-  },
-);
+it("the front page without and with the rule, as an animation", { timeout: 900_000 }, async () => {
+  const lab = await LabPage.open(browser, "about:blank", { viewport: { width: 1200, height: 800 } });
+  const { page } = lab;
+  await page.clock.install({ time: 0 });
+  await page.clock.pauseAt(60_000);
+  await page.goto(`${server.url}/lab`);
+  const folder = temporaryFolder();
+  const frames: string[] = [];
+  const addFrame = async (ms: number) => {
+    const path = join(folder, `${frames.length}.png`);
+    await page.screenshot({ path, clip: { x: 515, y: 70, width: 608, height: 450 }, animations: "disabled" });
+    frames.push("-delay", `${ms / 10}`, path);
+  };
+  // The animation is half again as fast as the page.
+  const play = async () => {
+    await expect.poll(async () => (await page.clock.runFor(16), page.locator("[data-player=playing]").count())).toBe(1);
+    const advance = async () => (
+      await addFrame(80),
+      await page.clock.runFor(120),
+      page.locator("[data-player=paused]").count()
+    );
+    await expect.poll(advance, { interval: 1, timeout: 300_000 }).toBe(1);
+  };
+  await play();
+  await addFrame(1500);
+  await page.getByRole("button", { name: "Cut the leader’s cable" }).press("Enter");
+  await play();
+  await page.getByText("The order is gone").waitFor();
+  await addFrame(3000);
+  await page.getByRole("switch").press("Space");
+  await play();
+  await page.getByText("The order is safe").waitFor();
+  await addFrame(6000);
+  execFileSync("convert", [...frames, "-fuzz", "1%", "-layers", "Optimize", inRepository("docs/lost-write.gif")]);
+  await lab.close();
+});
 
 it("a lesson", () =>
   shoot("lesson", "/lab/lesson-majority#screen=7", {
