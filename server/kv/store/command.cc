@@ -180,7 +180,7 @@ absl::Status CheckTtl(uint64_t ttl_ms) {
 // Checks an operation on one key.
 template <class StepOrCommand>
 absl::Status CheckOperands(const StepOrCommand& operation) {
-  using Kind = StepOrCommand::Op;
+  using Kind = typename StepOrCommand::Op;
   if (operation.lease && operation.op != Kind::kPut) return absl::InvalidArgumentError("only a put takes a lease");
   if (operation.ttl_ms != 0 && operation.op != Kind::kPut && operation.op != Kind::kAdd)
     return absl::InvalidArgumentError("only a put and an add take ttl_ms");
