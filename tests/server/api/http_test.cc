@@ -130,6 +130,7 @@ TEST_F(HttpTest, InvalidBodiesGet400) {
 }
 
 TEST_F(HttpTest, ValuesAboveSizeLimitGet413) {
+  node_.consensus.deadlines_pass = false;  // With a sanitizer, parsing these bodies can take longer.
   EXPECT_EQ(node_.Status("PUT", "/keys/k", Value(std::string(1 << 20, 'v'))), 200);
   EXPECT_EQ(node_.HandleLocally("GET", "/keys/k").body.size(),
             (1 << 20) + std::string("{\"key\":\"k\",\"value\":\"\"}\n").size());

@@ -1,6 +1,7 @@
 // A fake of the Raft node that responds as the test specifies.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <deque>
 #include <functional>
@@ -22,7 +23,9 @@ class FakeConsensus : public Consensus {
  public:
   explicit FakeConsensus(KvStore& store) : store_(store) {}
 
-  Time Now() const override { return SteadyNow(); }
+  std::atomic<bool> deadlines_pass = true;
+
+  Time Now() const override { return deadlines_pass ? SteadyNow() : Time(); }
 
   void Propose(std::string command, Time, ProposeFn done, Batching, Effect, uint32_t features) override {
     if (features != 0) return done(absl::UnimplementedError("a member lacks this feature"));
