@@ -86,13 +86,22 @@ void Joiner::OnReply(const NodeId& asked, const absl::StatusOr<Reply>& reply) {
     }
     Introduce();
   }
-  const std::string reason = answer != nullptr ? answer->refusal : std::string(reply.status().message());
+  const std::string reason = answer != nullptr ? ReasonIn(*answer) : std::string(reply.status().message());
   const bool is_redirect = names_leader && answer->leader != asked;
   if (!reason.empty() && !is_redirect && node_.status().leader.empty() &&
       std::exchange(reported_reasons_[asked], reason) != reason) {
     config_.on_refusal(asked, reason);
   }
   environment_.loop.PostAt(environment_.loop.Now() + kJoinPause, [this] { Step(); });
+}
+
+std::string Joiner::ReasonIn(const JoinReply& answer) {
+  const auto own = answer.members.find(config_.self);
+  if (!answer.refusal.empty() || own == answer.members.end()) return answer.refusal;
+  const Time now = environment_.loop.Now();
+  if (!accepted_at_) accepted_at_ = now;
+  if (now - *accepted_at_ < kCallTimeout) return {};
+  return "join request accepted, but the leader has not called at " + own->second;
 }
 
 }  // namespace raftly

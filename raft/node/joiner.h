@@ -4,6 +4,7 @@
 #include <atomic>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 
 #include "raft/node/raft_node.h"
@@ -25,7 +26,7 @@ class Joiner {
     std::string directory;
     std::map<NodeId, std::string> addresses;  // of this node, and of at least one member
     std::string application = {};
-    // Runs on the loop, whenever a member's reason for not adding this node changes.
+    // Runs on the loop, whenever the reason changes why a member has not added or reached this node.
     std::function<void(const NodeId& asked, const std::string& reason)> on_refusal = [](const auto&, const auto&) {};
     // Runs on the loop, once the node is a member. `was_refused` says whether on_refusal has run.
     std::function<void(bool was_refused)> on_joined = [](bool) {};
@@ -45,6 +46,8 @@ class Joiner {
   void Step();
   void Ask(const NodeStatus& status);
   void OnReply(const NodeId& asked, const absl::StatusOr<Reply>& reply);
+  // Returns why this node is not a member yet, or nothing if there is no cause for concern.
+  std::string ReasonIn(const JoinReply& answer);
   void Introduce();
   void Finish(const std::string& incarnation);
 
@@ -57,6 +60,7 @@ class Joiner {
   std::atomic<bool> has_joined_ = false;
   NodeId next_;  // Of these, ask the first one whose id is at least this.
   std::map<NodeId, std::string> reported_reasons_;
+  std::optional<Time> accepted_at_;
 };
 
 }  // namespace raftly

@@ -39,6 +39,21 @@ TEST_F(Membership, JoiningNodeWaitsForAddMemberByDefault) {
   EXPECT_EQ(Text("b"), written_);
 }
 
+TEST_F(Membership, JoiningNodeWarnsOfAnAddressThatDoesNotReachIt) {
+  defaults_.accept_joins = true;
+  StartCluster({"a"});
+  const std::string wrong = address("c");
+  options("b").join = true;
+  options("b").members = {{"a", address("a")}, {"b", wrong}};
+  options("b").listen_address = address("b");
+  Start("b");
+  ASSERT_TRUE(Eventually([&] { return Log("b").find("has not called at " + wrong) != std::string::npos; }));
+  options("b").members["b"] = address("b");
+  Start("b");
+  OnLeader([&](Node& leader) { return leader.AddMember("b", address("b")); });
+  WaitUntilVoter("b");
+}
+
 TEST_F(Membership, AddedNodeNeedsToKnowOnlyAFollower) {
   StartCluster({"a", "b", "c"});
   Join("d", Follower());

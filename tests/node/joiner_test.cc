@@ -1,5 +1,6 @@
 #include "raft/node/joiner.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "tests/node/scripted_node.h"
@@ -8,17 +9,23 @@
 namespace raftly::testing {
 namespace {
 
+using ::testing::ElementsAre;
+using ::testing::IsEmpty;
 using namespace std::chrono_literals;
 
 // One run of node d, which joins through the follower b.
 struct JoiningNode : ScriptedNode {
   explicit JoiningNode(FileSystem& files)
       : ScriptedNode({.core = {.self = "d", .joins = true}, .data_dir = "data"}, files),
-        joiner({"d", "data", {{"b", "b:1"}, {"d", "d:1"}}}, node, {loop, loop, loop, loop, files, transport}) {
+        joiner({.self = "d",
+                .directory = "data",
+                .addresses = {{"b", "b:1"}, {"d", "d:1"}},
+                .on_refusal = [this](const NodeId&, const std::string& reason) { reasons.push_back(reason); }},
+               node, {loop, loop, loop, loop, files, transport}) {
     transport.peers = [this](const Request& request, ReplyFn reply) {
       if (!std::holds_alternative<JoinRequest>(request)) return;
       ++requests;
-      reply(Reply(JoinReply{.leader = "a", .members = {{"a", "a:1"}, {"b", "b:1"}}}));
+      reply(Reply(answer));
     };
     EXPECT_TRUE(node.Start().ok());
     joiner.Start();
@@ -38,7 +45,9 @@ struct JoiningNode : ScriptedNode {
   }
 
   Joiner joiner;
+  JoinReply answer{.leader = "a", .members = {{"a", "a:1"}, {"b", "b:1"}}};
   int requests = 0;
+  std::vector<std::string> reasons;
 };
 
 TEST(Joiner, DoesNotAskAgainAfterARestart) {
@@ -64,6 +73,26 @@ TEST(Joiner, AsksAgainIfOnlyItsMarkerHasReachedTheDisk) {
   ASSERT_EQ(again.node.status().last_index, Index{});
   again.HearOfOwnAddition();
   EXPECT_EQ(again.node.status().last_index, Index{1});
+}
+
+TEST(Joiner, ReportsTheAddressAtWhichTheLeaderDoesNotReachIt) {
+  FaultyFiles files;
+  JoiningNode joining(files);
+  joining.answer.members["d"] = "elsewhere:1";
+  joining.loop.Advance(1s);
+  EXPECT_THAT(joining.reasons, IsEmpty());
+  joining.loop.Advance(60s);
+  EXPECT_THAT(joining.reasons, ElementsAre("join request accepted, but the leader has not called at elsewhere:1"));
+}
+
+TEST(Joiner, ReportsNothingIfTheLeaderCallsInTime) {
+  FaultyFiles files;
+  JoiningNode joining(files);
+  joining.answer.members["d"] = "d:1";
+  joining.loop.Advance(1s);
+  joining.HearOfOwnAddition();
+  joining.loop.Advance(60s);
+  EXPECT_THAT(joining.reasons, IsEmpty());
 }
 
 TEST(Joiner, IsAddedOnlyByTheNodeThatItHasAddressed) {
