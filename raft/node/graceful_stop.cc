@@ -25,7 +25,7 @@ void Transfer(RaftNode& node, EventLoop& loop, Time deadline, absl::AnyInvocable
   if (status.role != Role::kLeader || status.members->configuration.voters == std::set{status.id})
     return done(absl::OkStatus());
   node.TransferLeadership(
-      {}, deadline, [&node, &loop, deadline, done = std::move(done)](absl::StatusOr<NodeId> leader) mutable {
+      {}, deadline, [&node, &loop, deadline, done = std::move(done)](const absl::StatusOr<NodeId>& leader) mutable {
         loop.Post([&node, &loop, deadline, error = leader.status(), done = std::move(done)]() mutable {
           if (error == TransferFailedError() && loop.Now() < deadline)
             return Transfer(node, loop, deadline, std::move(done));
@@ -40,7 +40,7 @@ void Transfer(RaftNode& node, EventLoop& loop, Time deadline, absl::AnyInvocable
 void PrepareToStop(RaftNode& node, EventLoop& loop, absl::AnyInvocable<void(absl::Status)> done) {
   loop.Post([&node, &loop, now = loop.Now(), done = std::move(done)]() mutable {
     Transfer(node, loop, now + kStopTransferTimeout,
-             [&node, &loop, now, done = std::move(done)](absl::Status error) mutable {
+             [&node, &loop, now, done = std::move(done)](const absl::Status& error) mutable {
                AwaitForwarded(node, loop, now + kGracefulStopTimeout,
                               [error, done = std::move(done)]() mutable { done(error); });
              });

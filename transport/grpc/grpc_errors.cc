@@ -30,7 +30,7 @@ constexpr std::pair<const char*, const char*> kCauses[] = {
 };
 
 std::string CauseOf(const grpc::Status& status) {
-  const std::string text = status.error_message();
+  std::string text = status.error_message();
   if (status.error_code() == grpc::StatusCode::DEADLINE_EXCEEDED) return "no response before the timeout";
   if (status.error_code() != grpc::StatusCode::UNAVAILABLE && status.error_code() != grpc::StatusCode::UNKNOWN)
     return text;

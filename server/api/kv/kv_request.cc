@@ -120,7 +120,7 @@ absl::StatusOr<KvRequest::ResponseBody> ParseForm(const HttpRequest& request) {
   if (!raw.ok()) return raw.status();
   if (!raw->has_value()) return KvRequest::ResponseBody::kKeyAndValue;
   // Generated clients cannot send a parameter without a value.
-  if (**raw == "" || **raw == "true") return KvRequest::ResponseBody::kRaw;
+  if ((*raw)->empty() || **raw == "true") return KvRequest::ResponseBody::kRaw;
   if (**raw == "json") return KvRequest::ResponseBody::kRawJson;
   return absl::InvalidArgumentError("raw: want no value, \"true\" or \"json\"");
 }
