@@ -7,6 +7,7 @@ root=$PWD picture=${PICTURE:-$PWD/docs/terminals.png} folder=$(mktemp -d)
 trap 'kill $(jobs -p) $(cat "$folder"/node?) 2>/dev/null || true; wait; rm -rf "$folder"' EXIT
 cd "$folder"
 
+# shellcheck disable=SC2016  # the inner shell expands the variables
 for i in 1 2 3; do
   xterm -hold -geometry "80x10+0+$(((i - 1) * 600))" -fa 'JetBrains Mono' -fs 16 -b 16 -bw 0 -uc \
     -bg "${BACKGROUND:-#14171c}" -fg "${FOREGROUND:-#e6e9ee}" \
