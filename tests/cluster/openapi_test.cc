@@ -1,4 +1,5 @@
 // Compares server/api/openapi.yaml with real servers. Every example must work, and every route must be documented.
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>
