@@ -74,7 +74,7 @@ std::istringstream OpenEnvironment(pid_t pid) {
   return std::istringstream(bytes);
 }
 
-bool ExecHidEnvironment(pid_t /*pid*/) { return false; }
+bool ExecHidEnvironment(pid_t /*pid*/, bool /*could_open*/) { return false; }
 
 #else
 
@@ -102,12 +102,17 @@ std::istringstream OpenStat(pid_t pid) {
 
 // Whether an environment that has just seemed empty may have variables after all: either exec has not yet set the
 // address of the new program's code, which it does last, or it has finished meanwhile.
-bool ExecHidEnvironment(pid_t pid) {
-  constexpr size_t kMemorySize = 23, kCodeStart = 26, kEnvironmentStart = 50, kEnvironmentEnd = 51;  // see proc(5)
+bool ExecHidEnvironment(pid_t pid, bool could_open) {
+  constexpr size_t kMemorySize = 23, kCodeStart = 26, kArgumentsStart = 48;  // see proc(5)
+  constexpr size_t kEnvironmentStart = 50, kEnvironmentEnd = 51;
   std::vector<std::string> fields(3);
   std::istringstream stat = OpenStat(pid);
   for (std::string field; stat >> field;) fields.push_back(field);
-  if (fields.size() <= kEnvironmentEnd || fields[kMemorySize] == "0") return false;  // the process has ended
+  if (fields.size() <= kEnvironmentEnd) return false;  // the process is gone
+  // Linux hides the addresses of a process that we may not inspect, and sometimes of one that is beginning an exec.
+  if (fields[kCodeStart] == "1") return could_open;
+  // The process has ended. The size alone does not prove it, because it can be 0 while exec sets up the stack.
+  if (fields[kMemorySize] == "0" && fields[kArgumentsStart] == "0") return false;
   return fields[kCodeStart] == "0" || fields[kEnvironmentStart] != fields[kEnvironmentEnd];
 }
 
@@ -130,14 +135,16 @@ bool ProcessWatch::Ended() {
 
 std::optional<bool> HasInEnvironment(pid_t pid, std::string_view variable) {
   auto environment = OpenEnvironment(pid);
+  const bool could_open = environment.good();
   const bool is_empty = environment.peek() == EOF;
-  for (std::string found; std::getline(environment, found, '\0');) {
-    if (found == variable) return true;
+  for (std::string previous, found; std::getline(environment, found, '\0'); previous = found) {
+    // While bash imports a variable, it replaces the equals sign with a zero byte.
+    if (found == variable || previous.append("=").append(found) == variable) return true;
   }
   // An exec empties the open file. If it can still be read, we have seen all of it.
   environment.clear();
   const bool is_complete = !is_empty && environment.seekg(0).peek() != EOF;
-  if (!is_complete && ExecHidEnvironment(pid)) return std::nullopt;
+  if (!is_complete && ExecHidEnvironment(pid, could_open)) return std::nullopt;
   return false;
 }
 
