@@ -34,10 +34,11 @@ def server_log(*flags, **variables):
     """Returns the lines that a single node prints to a terminal, until it is stopped after its election."""
     screen, terminal = pty.openpty()
     output = b""
+    sanitizers = {name: value for name, value in os.environ.items() if name.endswith("SAN_OPTIONS")}
     with tempfile.TemporaryDirectory() as data:
         grpc, http = free_ports(2)
         command = [program("raftly-server"), f"-grpc-addr=:{grpc}", f"-http-addr=:{http}", f"-data-dir={data}", *flags]
-        with subprocess.Popen(command, stderr=terminal, env={"TERM": "xterm", **variables}) as server:
+        with subprocess.Popen(command, stderr=terminal, env={"TERM": "xterm", **sanitizers, **variables}) as server:
             os.close(terminal)
             while b"election won" not in output or b"dashboard" not in output:
                 output += os.read(screen, 65536)
