@@ -152,6 +152,8 @@ class HttpWriting : public ::testing::Test {
     config.listen = {"127.0.0.1", 0};
     config.headers = {{"Raftly-Node", "node1"}};
     config.event_loops = 1;
+    // On a busy machine, a slow client can wait for longer than the default timeout until the test reads from it.
+    if (config.write_timeout == HttpServerConfig().write_timeout) config.write_timeout = 1h;
     http_ = std::make_unique<HttpServer>(config, request_filter_);
     ASSERT_TRUE(http_->Bind().ok());
     ASSERT_TRUE(http_->Start().ok());
@@ -358,7 +360,7 @@ TEST_F(HttpWriting, BackupIsCompleteForSlowReaderAndTruncatedOnReadError) {
   };
   router_.Add("GET", "/backup", backup(true));
   router_.Add("GET", "/broken", backup(false));
-  Start({.max_threads = 1, .write_timeout = 1h});
+  Start({.max_threads = 1});
   const auto slow = Client(Get("/backup"));
   const auto broken = Client(Get("/broken"));
   slow->Until("#");

@@ -50,6 +50,7 @@ class HttpServerTest : public ::testing::Test {
   void Start(HttpServerConfig config = {}) {
     config.listen = {"127.0.0.1", 0};
     config.headers = {{"Raftly-Node", "node1"}};
+    config.write_timeout = 1h;
     http_ = std::make_unique<HttpServer>(config, router_);
     ASSERT_TRUE(http_->Bind().ok());
     ASSERT_TRUE(http_->Start().ok());

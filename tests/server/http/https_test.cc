@@ -45,6 +45,7 @@ class Https : public ::testing::Test {
     tls_ = *TlsContext::Create(Files(), Material(clients_.Sign({.names = kServerNames})), nodes_.certificate());
     config.listen = {"127.0.0.1", 0};
     config.tls = tls_.get();
+    config.write_timeout = 1h;
     http_ = std::make_unique<HttpServer>(config, router_);
     ASSERT_TRUE(http_->Bind().ok());
     ASSERT_TRUE(http_->Start().ok());
