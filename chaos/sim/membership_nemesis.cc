@@ -60,6 +60,7 @@ void MembershipNemesis::Begin() {
 void MembershipNemesis::ScheduleNext() {
   const Duration next = plan_.Between(settings_.change_every / 5, settings_.change_every * 9 / 5);
   scheduler_.At(scheduler_.now() + next, kEnvironment, [this] {
+    if (!stopped_ && ++waits_ % settings_.change_slowdown != 0) return ScheduleNext();
     random_ = Random(Mix64(seed_ ^ Mix64(++changes_)));
     cluster_.CheckAdmission(static_cast<int>(changes_ % static_cast<uint64_t>(cluster_.size())));
     Reconcile();

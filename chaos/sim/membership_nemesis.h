@@ -49,6 +49,7 @@ class MembershipNemesis {
   const uint64_t seed_;
   Random plan_;
   Random random_;  // picks the details of a membership change; reseeded for each change
+  int waits_ = 0;
   uint64_t changes_ = 0;
   bool stopped_ = false;
 };

@@ -268,7 +268,7 @@ void ChooseLongPause(Settings& settings, Random random) {
     constexpr int kSlowdown = 8;
     settings.long_pause = random.Between(2min, 3min);
     settings.fault_interval *= kSlowdown;
-    settings.change_every *= kSlowdown;
+    settings.change_slowdown = kSlowdown;
   }
   settings.chaos_duration = std::max<Duration>(settings.chaos_duration, settings.long_pause + 2s);
 }
@@ -374,6 +374,7 @@ Settings SettingsAfterRestore(Settings settings) {
   settings.spares = std::max(settings.nodes + settings.spares, 4) - 1;
   settings.nodes = 1;
   settings.change_every = 500ms;
+  settings.change_slowdown = 1;
   settings.chaos_duration = 6s;
   settings.long_pause = {};
   settings.quiet_duration = std::max<Duration>(settings.quiet_duration, 16s);
@@ -399,7 +400,7 @@ std::string ToString(const Settings& settings) {
       settings.nodes, " nodes, ",
       settings.spares > 0
           ? absl::StrCat("out of ", settings.nodes + settings.spares, " possible members, a membership change every ",
-                         ms(settings.change_every), ", ")
+                         ms(settings.change_every * settings.change_slowdown), ", ")
           : std::string(),
       "election timeout ", ms(settings.timings.election_timeout), ", heartbeat ", ms(settings.timings.heartbeat),
       ", latency up to ", ms(settings.links.latency_high), ", sync up to ", ms(settings.disks.sync_high), ", loss ",

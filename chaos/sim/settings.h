@@ -95,7 +95,9 @@ struct Settings {
   bool has_addresses = true;   // the members in the log have addresses, although the links do not use them
   // How many current members a node that joins is told about. With 0, it is told about all other nodes.
   int join_contacts = 0;
-  Duration change_every = std::chrono::milliseconds(1500);   // average time between membership changes
+  Duration change_every = std::chrono::milliseconds(1500);  // average time between membership changes
+  // Multiplies `change_every` until the faults end. Afterwards, the operator starts and replaces members at full speed.
+  int change_slowdown = 1;
   Duration record_progress_every = std::chrono::minutes(1);  // see NodeConfig
   Timings timings;
   Limits limits;

@@ -195,6 +195,26 @@ TEST(Simulation, TheOperatorReplacesANodeThatKnowsNoMember) {
   EXPECT_TRUE(cluster.lost_directory(1));
 }
 
+TEST(Simulation, ASlowOperatorStartsAddedMembersSoonAfterTheFaultsEnd) {
+  const Settings settings{.nodes = 2, .spares = 1, .change_slowdown = 1000};
+  SimScheduler scheduler(1);
+  SafetyChecker checker(scheduler, SimCluster::Ids(3), 2);
+  KvCluster cluster(scheduler, checker, settings, 1, nullptr);
+  const auto wait = [&] { scheduler.RunUntil(scheduler.now() + 2 * settings.change_every); };
+  MembershipNemesis nemesis(scheduler, cluster, settings, 1);
+  cluster.HealAll();
+  nemesis.Begin();
+  wait();
+  cluster.ChangeMembers(
+      cluster.leader(), [](const Members& now) { return Apply({.learn = {"n3"}}, now); }, std::chrono::seconds(2));
+  wait();
+  ASSERT_TRUE(cluster.IsMember(2));
+  ASSERT_FALSE(cluster.up(2));
+  nemesis.Stop();
+  wait();
+  EXPECT_TRUE(cluster.up(2));
+}
+
 // Three nodes without clients, so that nothing is committed after the leader's first entry.
 struct Idle {
   explicit Idle(Protections protections = {}) : settings(SettingsFor(protections)) {}
