@@ -42,6 +42,15 @@ bool RepairsWithoutKnownMembers(const SimCluster& cluster, int node) {
   return true;
 }
 
+// Whether `node` has no admission key, and all of its configured peers have left the cluster. It then rejects every
+// member, until an operator tells it to join (docs/identity.md).
+bool LacksKeyAndPeers(const SimCluster& cluster, int node) {
+  if (!cluster.up(node) || !cluster.status(node).members->admission_keys.empty()) return false;
+  const std::vector<NodeId> peers = cluster.ConfigOf(node).core.peers;
+  const auto is_member = [&](const NodeId& peer) { return cluster.IsMember(cluster.IndexOf(peer)); };
+  return !peers.empty() && std::ranges::none_of(peers, is_member);
+}
+
 }  // namespace
 
 MembershipNemesis::MembershipNemesis(SimScheduler& scheduler, SimCluster& cluster, const Settings& settings,
@@ -81,6 +90,7 @@ void MembershipNemesis::Reconcile() {
       cluster_.LoseDirectory(node);
       cluster_.Start(node);
     }
+    if (is_member && stopped_ && LacksKeyAndPeers(cluster_, node)) cluster_.RestartToJoin(node);
     // An operator gives a node new contacts only if none of the old ones can help it.
     if (is_member && cluster_.IsJoining(node) && !cluster_.HasUsableContact(node) && cluster_.leader() >= 0) {
       cluster_.Crash(node, SimDisk::Crash::kProcess);

@@ -450,6 +450,13 @@ void SimCluster::Join(int node) {
   Start(node);
 }
 
+void SimCluster::RestartToJoin(int node) {
+  Crash(node, SimDisk::Crash::kProcess);
+  machines_[node]->joins = true;
+  LogTrace(absl::StrCat(ids_[node], " is told to join"));
+  Start(node);
+}
+
 bool SimCluster::IsJoining(int node) const {
   return up(node) && machines_[node]->run->joiner && !machines_[node]->run->joiner->has_joined();
 }

@@ -81,6 +81,8 @@ class SimCluster {
 
   // Starts an unused node with an empty data directory. The node then waits for a leader to add it to the cluster.
   void Join(int node);
+  // Restarts one of the first members with its data, and tells it to join instead of giving it peers.
+  void RestartToJoin(int node);
   // Whether the node runs, and still asks its contacts for the members of the cluster.
   bool IsJoining(int node) const;
   // Whether a contact of the joining node is a member that has its data, and whose link from that node is not cut.
@@ -269,7 +271,7 @@ class SimCluster {
     bool repair_failed = false;   // if true, the node's next start uses an empty data directory
     bool lost_directory = false;  // the node lost its data directory and has not yet regained the right to vote
     bool is_deployed = false;
-    bool joins = false;         // the node was started by Join(), so it knows no members at first
+    bool joins = false;         // the node is told to join, so it knows no members at first
     std::vector<int> contacts;  // the nodes that it asks when it joins
     Time disturbed_at{};
     Time recovered_at{};

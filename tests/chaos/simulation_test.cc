@@ -7,10 +7,12 @@
 #include <functional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "chaos/sim/liveness_checker.h"
 #include "chaos/sim/membership_nemesis.h"
+#include "raft/node/joiner.h"
 #include "raftly/sim/gtest.h"
 
 namespace raftly {
@@ -164,35 +166,73 @@ TEST(Simulation, FailsIfAJoinerWaitsForever) {
   EXPECT_TRUE(found);
 }
 
-// n2 has joined again without -peers, and its damaged log names only n3, which has left the cluster since.
-TEST(Simulation, TheOperatorReplacesANodeThatKnowsNoMember) {
-  const Settings settings{.nodes = 2, .spares = 1};
-  SimScheduler scheduler(1);
-  SafetyChecker checker(scheduler, SimCluster::Ids(3), 2);
-  KvCluster cluster(scheduler, checker, settings, 1, nullptr);
-  const auto wait = [&] { scheduler.RunUntil(scheduler.now() + std::chrono::seconds(2)); };
-  const auto change = [&](const MembershipChangePlan& plan) {
+// A cluster without faults, whose members the test changes.
+struct Changing {
+  explicit Changing(Settings given) : settings(std::move(given)) { cluster.HealAll(); }
+
+  void Wait(Duration time = std::chrono::seconds(2)) { scheduler.RunUntil(scheduler.now() + time); }
+  void Change(const MembershipChangePlan& plan) {
     for (const NodeId& id : plan.learn) cluster.Join(cluster.IndexOf(id));
     cluster.ChangeMembers(
         cluster.leader(), [plan](const Members& now) { return Apply(plan, now); }, std::chrono::seconds(2));
-    wait();
+    Wait();
     for (const NodeId& id : plan.leave) cluster.Retire(cluster.IndexOf(id));
-  };
-  cluster.HealAll();
-  wait();
-  change({.learn = {"n3"}, .promote = true});
-  change({.leave = {"n1", "n2"}});
+  }
+  void Reconcile() {
+    MembershipNemesis nemesis(scheduler, cluster, settings, 1);
+    nemesis.Stop();
+    nemesis.Reconcile();
+  }
+
+  const Settings settings;
+  SimScheduler scheduler{1};
+  SafetyChecker checker{scheduler, SimCluster::Ids(settings.nodes + settings.spares),
+                        static_cast<size_t>(settings.nodes)};
+  KvCluster cluster{scheduler, checker, settings, 1, nullptr};
+};
+
+// n2 has joined again without -peers, and its damaged log names only n3, which has left the cluster since.
+TEST(Simulation, TheOperatorReplacesANodeThatKnowsNoMember) {
+  Changing run({.nodes = 2, .spares = 1});
+  KvCluster& cluster = run.cluster;
+  run.Wait();
+  run.Change({.learn = {"n3"}, .promote = true});
+  run.Change({.leave = {"n1", "n2"}});
   cluster.Propose(2, PutCommand("damaged", "v"), std::chrono::seconds(1), [](const absl::StatusOr<Applied>&) {});
-  change({.learn = {"n2"}});
+  run.Change({.learn = {"n2"}});
   cluster.Crash(1, SimDisk::Crash::kProcess);
-  change({.learn = {"n1"}});
-  change({.vote = {"n1"}, .leave = {"n3"}});
+  run.Change({.learn = {"n1"}});
+  run.Change({.vote = {"n1"}, .leave = {"n3"}});
   ASSERT_TRUE(cluster.DamageText(1, SimDisk::Damage::kFlippedBit, "damaged"));
   cluster.Start(1);
-  wait();
+  run.Wait();
   ASSERT_TRUE(cluster.status(1).repairing);
-  MembershipNemesis(scheduler, cluster, settings, 1).Reconcile();
+  run.Reconcile();
   EXPECT_TRUE(cluster.lost_directory(1));
+}
+
+// A follower has stopped before it got the first admission key, and both of its peers have left the cluster since.
+TEST(Simulation, TheOperatorLetsANodeWithoutAKeyJoinAndItsVoteElectsALeader) {
+  Changing run({.nodes = 3, .spares = 2});
+  KvCluster& cluster = run.cluster;
+  while (cluster.leader() < 0) run.Wait(std::chrono::microseconds(10));
+  const int late = (cluster.leader() + 1) % 3;
+  while (cluster.status(late).leader.empty()) run.Wait(std::chrono::microseconds(10));
+  run.Reconcile();
+  ASSERT_FALSE(cluster.IsJoining(late)) << "its peers can still give it the key";
+  cluster.Crash(late, SimDisk::Crash::kProcess);
+  run.Wait();
+  run.Change({.learn = {"n4", "n5"}, .promote = true});
+  run.Change({.leave = {cluster.id((late + 1) % 3), cluster.id((late + 2) % 3)}});
+  cluster.Crash(4, SimDisk::Crash::kProcess);
+  cluster.Start(late);
+  run.Wait();
+  ASSERT_TRUE(cluster.status(late).members->admission_keys.empty());
+  ASSERT_EQ(cluster.leader(), -1);
+  run.Reconcile();
+  run.Wait(cluster.size() * Joiner::kCallTimeout);
+  EXPECT_GE(cluster.leader(), 0);
+  EXPECT_FALSE(cluster.lost_directory(late));
 }
 
 TEST(Simulation, ASlowOperatorStartsAddedMembersSoonAfterTheFaultsEnd) {
