@@ -8,4 +8,4 @@ add_executable(mutants main.cc)
 target_link_libraries(mutants PRIVATE raftly_mutations absl::str_format)
 
 raftly_test(mutations_test SOURCES mutations_test.cc LIBS raftly_mutations)
-add_dependencies(raftly_mutations core_test lab_test node_test slow_links_test storage_test raftly-sim)
+add_dependencies(raftly_mutations chaos_test core_test lab_test node_test slow_links_test storage_test raftly-sim)
