@@ -207,7 +207,7 @@ TEST(Simulation, TheOperatorReplacesANodeThatKnowsNoMember) {
   cluster.Start(1);
   run.Wait();
   ASSERT_TRUE(cluster.status(1).repairing);
-  run.Reconcile();
+  MembershipNemesis(run.scheduler, cluster, run.settings, 1).Reconcile();
   EXPECT_TRUE(cluster.lost_directory(1));
 }
 
