@@ -22,7 +22,13 @@ namespace {
 using Op = Command::Op;
 using Step = Transaction::Step;
 
-std::string FromHex(const std::string& hex) { return absl::HexStringToBytes(absl::StrReplaceAll(hex, {{" ", ""}})); }
+// Abseil has no HexStringToBytes() that all supported versions offer without a deprecation warning.
+std::string FromHex(const std::string& hex) {
+  const std::string digits = absl::StrReplaceAll(hex, {{" ", ""}});
+  std::string bytes;
+  for (size_t i = 0; i < digits.size(); i += 2) bytes += static_cast<char>(std::stoi(digits.substr(i, 2), nullptr, 16));
+  return bytes;
+}
 
 // The examples of docs/formats.md. Logs of users contain these bytes.
 TEST(Command, EncodingMatchesTheDocumentation) {
