@@ -2,6 +2,7 @@
 
 import contextlib
 import importlib
+import os
 import pathlib
 import subprocess
 import sys
@@ -42,9 +43,10 @@ class OpenApi(unittest.TestCase):
 
     def test_schemathesis_finds_no_difference_between_server_and_document(self):
         settings = pathlib.Path(__file__).resolve().with_name("schemathesis.toml")
+        environment = os.environ | {"SCHEMATHESIS_HOOKS": str(settings.with_name("hooks.py"))}
         with new_server() as (url, folder):
             command = ["schemathesis", "--config-file", settings, "run", f"{url}/api/openapi.yaml", "--url", url]
-            self.assertEqual(subprocess.run(command, cwd=folder).returncode, 0)
+            self.assertEqual(subprocess.run(command, cwd=folder, env=environment).returncode, 0)
 
 
 if __name__ == "__main__":
