@@ -166,8 +166,25 @@ if ((EUID != 0)); then
 fi
 
 announce
-apt_get() { "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get -q "$@"; }
+# Runs apt-get, and tries again while another program holds one of apt's locks. apt's own option DPkg::Lock::Timeout
+# covers neither the package lists nor the downloads.
+apt_get() {
+  local quiet=-q errors status
+  while true; do
+    status=0
+    { errors=$("${as_root[@]}" env LC_ALL=C DEBIAN_FRONTEND=noninteractive apt-get $quiet "$@" 2>&1 >&3); } 3>&1 || status=$?
+    [[ $errors == *'E: Could not get lock'* ]] || break
+    [[ $quiet == -qq ]] || printf '%s\n' "Waiting for another program that uses apt, such as this machine's own updates." \
+      'This can take several minutes.'
+    quiet=-qq
+    sleep 3
+  done
+  [[ -z $errors ]] || echo "$errors" >&2
+  return $status
+}
 apt_get update || fail 'apt could not update its package lists, so nothing was installed.'
+# This also waits for an upgrade in progress, whose half-installed packages would make the next check fail.
+apt_get check || fail 'apt reports broken packages, so nothing was installed.'
 if [[ " $* " == *' build '* ]] && ! apt-get satisfy --simulate 'cmake (>= 3.25)' 'g++ (>= 4:12)' >/dev/null; then
   fail 'apt cannot provide CMake 3.25 and g++ 12 or newer, so nothing was installed.'
 fi
