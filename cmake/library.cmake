@@ -32,17 +32,18 @@ function(raftly_export component target module description)
   set(foreign "")
   raftly_collect(${target})
   list(REMOVE_DUPLICATES foreign)
-  # The archive has weak definitions of functions of the standard library. If that library came later, a user's other
-  # static libraries would take those, together with the objects that need gRPC.
-  set(runtime "")
-  if(NOT component STREQUAL node)
-    set(runtime ${CMAKE_CXX_IMPLICIT_LINK_LIBRARIES})
-    list(FILTER runtime INCLUDE REGEX "^(std)?c\\+\\+$")
+  # Each component links the archive under a name of its own. pkg-config and CMake list a library only once, so with a
+  # shared name it would come after the libraries that the first of two components needs.
+  set(archive lib${module}.a)
+  if(NOT module STREQUAL raftly)
+    file(CREATE_LINK libraftly.a ${PROJECT_BINARY_DIR}/${archive} SYMBOLIC)
+    install(FILES ${PROJECT_BINARY_DIR}/${archive} DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONENT library)
   endif()
-  raftly_install_pkg_config(${module} "${description}" "${runtime}" "${foreign}")
+  raftly_install_pkg_config(${module} "${description}" "${foreign}")
   add_library(installed_${component} INTERFACE)
   set_target_properties(installed_${component} PROPERTIES EXPORT_NAME ${component})
-  target_link_libraries(installed_${component} INTERFACE ${runtime} library ${foreign})
+  cmake_path(APPEND path "$<INSTALL_PREFIX>" ${CMAKE_INSTALL_LIBDIR} ${archive})
+  target_link_libraries(installed_${component} INTERFACE $<INSTALL_INTERFACE:${path}> raftly_options ${foreign})
   set(exported_targets ${exported_targets} installed_${component} PARENT_SCOPE)
   set(archived_parts ${archived_parts} ${parts} PARENT_SCOPE)
 endfunction()
@@ -61,10 +62,11 @@ endif()
 
 # All components are installed as one archive. A linker takes only the objects that a program uses, so the core and the
 # simulator still need no gRPC.
-add_library(library STATIC)
-set_target_properties(library PROPERTIES OUTPUT_NAME raftly EXPORT_NAME archive LINKER_LANGUAGE CXX
-                                         DISABLE_PRECOMPILE_HEADERS ON)
-target_link_libraries(library INTERFACE raftly_options)
+add_library(standard_strings OBJECT library/standard_strings.cc)
+target_link_libraries(standard_strings PRIVATE raftly_options)
+add_library(library STATIC $<TARGET_OBJECTS:standard_strings>)
+set_target_properties(library PROPERTIES OUTPUT_NAME raftly LINKER_LANGUAGE CXX)
+set_target_properties(library standard_strings PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
 list(REMOVE_DUPLICATES archived_parts)
 foreach(part IN LISTS archived_parts)
   get_target_property(type ${part} TYPE)
@@ -73,7 +75,8 @@ foreach(part IN LISTS archived_parts)
   endif()
 endforeach()
 
-install(TARGETS library raftly_options ${exported_targets} EXPORT raftly COMPONENT library)
+install(TARGETS library COMPONENT library)
+install(TARGETS raftly_options ${exported_targets} EXPORT raftly COMPONENT library)
 install(DIRECTORY include/raftly DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} COMPONENT library FILES_MATCHING PATTERN *.h)
 install(FILES LICENSE THIRD_PARTY_NOTICES DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT library)
 

@@ -8,11 +8,9 @@ set(module_of_OpenSSL::SSL openssl)
 set(module_of_protobuf::libprotobuf protobuf)
 set(module_of_ZLIB::ZLIB zlib)
 
-# Installs <module>.pc. `foreign` lists the targets of other projects that the component needs. `runtime` is a
-# library to link before Raftly's, or empty.
-function(raftly_install_pkg_config module description runtime foreign)
-  list(TRANSFORM runtime PREPEND " -l")
-  set(libs "${runtime} -lraftly")
+# Installs <module>.pc. `foreign` lists the targets of other projects that the component needs.
+function(raftly_install_pkg_config module description foreign)
+  set(libs " -l${module}")
   # Raftly's library is static, so its users must link everything that it needs: nothing is in Requires.private.
   set(requires "")
   foreach(library IN LISTS foreign)

@@ -1,5 +1,6 @@
 """Uses Raftly's libraries from other CMake projects, and builds Raftly in unusual places. Run `make build` first."""
 
+import itertools
 import json
 import os
 import pathlib
@@ -18,6 +19,10 @@ CLIENT_LIBRARIES = {"absl", "OpenSSL", "PkgConfig"}
 SIMULATOR_LIBRARIES = {"absl", "ZLIB"}
 COUNTER_LIBRARIES = CLIENT_LIBRARIES | {"gRPC", "Protobuf", "ZLIB"}
 ALL_LIBRARIES = COUNTER_LIBRARIES | {"asio", "mimalloc", "nlohmann_json", "prometheus-cpp"}
+# The pkg-config module of each component, and an example that uses it.
+COMPONENTS = {"node": ("raftly", "counter"), "core": ("raftly-core", "core"), "client": ("raftly-client", "client"),
+              "simulator": ("raftly-simulator", "bank")}
+COMBINATIONS = [*itertools.permutations(COMPONENTS, 2), tuple(COMPONENTS), tuple(reversed(COMPONENTS))]
 
 # Raftly's messages once had this namespace, so this destructor was replaced by that of the message.
 OWN_NAMESPACE_RAFT = """
@@ -107,7 +112,7 @@ class InstalledLibraryTest(ProjectTest):
         self.assert_client_example_works(self.home / "build/client")
 
     def test_one_archive_is_installed_with_the_licences(self):
-        self.assertEqual([path.name for path in self.prefix.rglob("*.a")], ["libraftly.a"])
+        self.assertEqual({path.resolve(strict=True).name for path in self.prefix.rglob("*.a")}, {"libraftly.a"})
         self.assertLessEqual({"LICENSE", "THIRD_PARTY_NOTICES"}, {path.name for path in self.prefix.rglob("*")})
 
     def test_simulator_passes_the_sessions_but_finds_an_early_expiry(self):
@@ -158,9 +163,12 @@ class InstalledLibraryTest(ProjectTest):
         self.build(source, self.find_raftly)
         self.assert_counter_counts_alone()
 
-    def pkg_config_build(self, module, example, *flags):
+    def pkg_config(self, *arguments):
         environment = os.environ | {"PKG_CONFIG_PATH": str(next(self.prefix.rglob("pkgconfig")))}
-        flags += tuple(run("pkg-config", "--cflags", "--libs", module, env=environment).split())
+        return tuple(run("pkg-config", *arguments, env=environment).split())
+
+    def pkg_config_build(self, module, example, *flags):
+        flags += self.pkg_config("--cflags", "--libs", module)
         (self.home / "build").mkdir(exist_ok=True)
         run("g++", "-std=c++20", ROOT / "examples" / example / "main.cc", "-o", self.home / "build" / example, *flags)
         return self.home / "build" / example
@@ -173,6 +181,34 @@ class InstalledLibraryTest(ProjectTest):
         self.assert_core_example_works(self.pkg_config_build("raftly-core", "core"))
         self.assert_client_example_works(self.pkg_config_build("raftly-client", "client"))
         self.assertIn("--seeds", run(self.pkg_config_build("raftly-simulator", "bank"), "--help"))
+
+    def test_components_link_together_in_any_order(self):
+        project = ["cmake_minimum_required(VERSION 3.25)", "project(all CXX)",
+                   f"find_package(raftly REQUIRED COMPONENTS {' '.join(COMPONENTS)})"]
+        for name, (module, example) in COMPONENTS.items():
+            run("g++", "-std=c++20", "-c", ROOT / "examples" / example / "main.cc", "-o", self.home / f"{name}.o",
+                *self.pkg_config("--cflags", module))
+        for combination in COMBINATIONS:
+            libraries = self.pkg_config("--libs", *(COMPONENTS[name][0] for name in combination))
+            for name in combination:
+                with self.subTest(combination=combination, program=name):
+                    run("g++", "-Wl,--as-needed", self.home / f"{name}.o", *libraries, "-o", self.home / "program")
+                target = "-".join((name, *combination))
+                project += [f"add_executable({target} {name}.o)",
+                            f"set_target_properties({target} PROPERTIES LINKER_LANGUAGE CXX)",
+                            f"target_link_libraries({target} {' '.join(f'raftly::{one}' for one in combination)})"]
+        (self.home / "CMakeLists.txt").write_text("\n".join(project))
+        run(*self.configure(self.home, self.find_raftly, "-DCMAKE_EXE_LINKER_FLAGS=-Wl,--as-needed"))
+        run("cmake", "--build", self.home / "build")
+
+    def test_two_modules_need_no_grpc_after_a_static_library_of_the_user(self):
+        (self.home / "test.cc").write_text("#include <gtest/gtest.h>\nTEST(Core, Links) {}\n")
+        run("g++", "-c", "test.cc", cwd=self.home)
+        for modules in itertools.permutations(("raftly-core", "raftly-simulator")):
+            run("g++", "test.o", "-lgtest_main", "-lgtest", *self.pkg_config("--libs", *modules), cwd=self.home)
+
+    def test_standard_library_can_be_linked_statically(self):
+        self.assertNotIn("libstdc++", run("ldd", self.pkg_config_build("raftly-core", "core", "-static-libstdc++")))
 
     def test_sql_service_keeps_its_rows_across_a_restart(self):
         self.build(ROOT / "examples/sqlite", self.find_raftly, *only(COUNTER_LIBRARIES))
