@@ -1,5 +1,6 @@
 #include "base/json_bytes.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "absl/strings/escaping.h"
@@ -7,6 +8,12 @@
 #include "base/utf8.h"
 
 namespace raftly {
+namespace {
+
+// Abseil skips all white space, and takes a dot for padding. Only line breaks are common in Base64 (RFC 2045).
+bool IsForeignToBase64(char c) { return c == '.' || (c <= ' ' && c != '\n' && c != '\r'); }
+
+}  // namespace
 
 void AppendBytesField(std::string& out, std::string_view name, std::string_view bytes) {
   out.append("\"").append(name);
@@ -20,8 +27,10 @@ std::optional<std::string> FindBytes(const JsonObject& object, std::string_view 
   const auto encoded = object.Find<std::string_view>(alternative);
   if (!encoded) return bytes;
   if (bytes) object.Fail(alternative, absl::StrCat("must not be used together with \"", std::string(name), "\""));
-  if (!absl::Base64Unescape({encoded->data(), encoded->size()}, &bytes.emplace()))
+  if (!absl::Base64Unescape({encoded->data(), encoded->size()}, &bytes.emplace()) ||
+      std::ranges::any_of(*encoded, IsForeignToBase64)) {
     object.Fail(alternative, "is not valid Base64");
+  }
   return bytes;
 }
 

@@ -47,7 +47,7 @@ absl::StatusOr<ListRequest> ListingOf(const HttpRequest& request) {
     if (parameter->has_value()) out = **parameter;
     return absl::OkStatus();
   };
-  std::string limit, values;
+  std::string limit, values = "true";
   for (const auto& [name, out] :
        {std::pair{"prefix", &listing.prefix}, {"after", &listing.after}, {"limit", &limit}, {"values", &values}}) {
     if (absl::Status status = text(name, *out); !status.ok()) return status;
@@ -58,10 +58,8 @@ absl::StatusOr<ListRequest> ListingOf(const HttpRequest& request) {
       return absl::InvalidArgumentError(absl::StrCat("limit: want 1 to ", kMaxListedKeys, ", not \"", limit, "\""));
     }
   }
-  if (!values.empty() && values != "true" && values != "false") {
-    return absl::InvalidArgumentError("values: want true or false");
-  }
-  listing.values = values != "false";
+  if (values != "true" && values != "false") return absl::InvalidArgumentError("values: want true or false");
+  listing.values = values == "true";
   const auto stale = IsStaleRead(request);
   if (!stale.ok()) return stale.status();
   listing.stale = *stale;

@@ -276,6 +276,23 @@ TEST_F(KvConditions, ValueIsInBase64ExactlyWhileItIsNotUtf8) {
   EXPECT_EQ(HandleLocally("POST", "/keys/k", R"({"append":""})").body, R"({"value_base64":"w6n/","version":4})");
 }
 
+TEST_F(KvConditions, Base64MayHaveLineBreaksAndLackPaddingButNoOtherCharacters) {
+  const auto statuses = [&](const std::string& text) {
+    const std::string quoted = JsonString(text);
+    return std::vector{Status("POST", "/keys/k", R"({"append_base64":)" + quoted + "}"),
+                       Status("POST", "/api/txn", R"({"then":[{"op":"put","key":"k","value_base64":)" + quoted + "}]}"),
+                       Status("PUT", "/keys/k", R"({"value_base64":)" + quoted + "}")};
+  };
+  for (const char* text : {"YWJjZA==", "YWJjZA", "YWJj\nZA==\n", "YWJj\r\nZA\r\n"}) {
+    EXPECT_EQ(statuses(text), std::vector(3, 200)) << text;
+    EXPECT_EQ(HandleLocally("GET", "/keys/k?raw").body, "abcd");
+  }
+  for (const char* text : {"YWJj ZA==", " YWJj", "YWJj\t", "YWJj\v", "YWJj\f", "YWJjZA..", "YWJjZGU.", "YW-_"}) {
+    EXPECT_EQ(statuses(text), std::vector(3, 400)) << text;
+  }
+  EXPECT_EQ(statuses(std::string("YWJj\0ZA==", 9)), std::vector(3, 400));
+}
+
 TEST_F(KvConditions, ReadShowsTheTimeThatAKeyHasLeft) {
   HandleLocally("PUT", "/keys/put", R"({"value":"v","ttl_ms":5000})");
   HandleLocally("POST", "/keys/add", R"({"add":1,"ttl_ms":6000})");
@@ -320,7 +337,8 @@ TEST_F(KvConditions, ListsArePaginated) {
   EXPECT_EQ(HandleLocally("GET", "/keys?prefix=b/&after=b/1&values=false").body,
             R"({"keys":[{"key":"b/2","version":3}],"next":null,"index":4})");
   EXPECT_EQ(HandleLocally("GET", "/keys?prefix=x&consistency=stale").body, R"({"keys":[],"next":null,"index":4})");
-  for (const char* query : {"limit=0", "limit=1001", "limit=x", "values=maybe", "consistency=other", "prefix=%zz"}) {
+  for (const char* query : {"limit=0", "limit=1001", "limit=x", "values=maybe", "values=", "values",
+                            "consistency=other", "consistency=", "prefix=%zz"}) {
     EXPECT_EQ(Status("GET", std::string("/keys?") + query), 400) << query;
   }
 }
