@@ -48,6 +48,12 @@ class InterfaceTest(unittest.TestCase):
         self.assertEqual(self.facts_broken_by(parameter, required), {"get /keys: requires nothing"})
         self.assertEqual(self.facts_broken_by(field, "required: [keys, next, index, more]"), set())
 
+    def test_fields_of_the_dashboards_feed_may_change_but_not_its_routes_or_what_nodes_read(self):
+        facts = interface.http()
+        for route, has_fields in (("events", False), ("cluster/history", False), ("history", True), ("links", True)):
+            self.assertIn(f"get /api/{route} 200: is possible", facts)
+            self.assertEqual(any(fact.startswith(f"get /api/{route} 200 $") for fact in facts), has_fields, route)
+
 
 class DataTest(unittest.TestCase):
     """The expectations follow from the writes in write_data.py."""

@@ -94,7 +94,8 @@ class OpenApiReader {
 
   void AddResponse(const std::string& subject, const YAML::Node& response) {
     for (const auto& header : response["headers"]) Add(subject, "has the header " + header.first.Scalar());
-    AddContent(subject, response["content"], Sender::kServer);
+    if (!response["x-unstable"].as<bool>(false)) return AddContent(subject, response["content"], Sender::kServer);
+    for (const auto& type : response["content"]) Add(subject, "is " + type.first.Scalar());
   }
 
   void AddContent(const std::string& subject, const YAML::Node& content, Sender sender) {
