@@ -48,6 +48,9 @@ class PeerTls : public ::testing::Test {
   }
   // Sends every type of request to `node`, with a valid certificate for `sender`. Returns how many were accepted.
   int CountAcceptedRequests(const NodeId& sender, int node, const std::string& cluster_id) {
+    return CountAccepted(EveryRequestFrom(sender, {.cluster_id = cluster_id}), sender, node);
+  }
+  int CountAccepted(const std::vector<Request>& requests, const NodeId& sender, int node) {
     const Signed own = files_.ours.Sign({.names = CertificateFiles::NamesOf(sender)});
     GrpcTransport transport(
         {.listen_address = "127.0.0.1:0",
@@ -55,7 +58,7 @@ class PeerTls : public ::testing::Test {
          .credentials = *PeerCredentials::Create({own.certificate, own.key, files_.ours.certificate()})});
     EXPECT_TRUE(transport.Start([](Request&&, ReplyFn&&) {}).ok());
     int accepted = 0;
-    for (const Request& request : EveryRequestFrom(sender, {.cluster_id = cluster_id})) {
+    for (const Request& request : requests) {
       absl::StatusOr<Reply> reply;
       // Repeat the request until the node itself answers it, so that a network error does not pass for a rejection.
       EXPECT_TRUE(Eventually([&] {
@@ -104,6 +107,15 @@ TEST_F(PeerTls, CertificateOfANonMemberGetsNothing) {
   StartThree();
   for (int node = 1; node <= 3; ++node) EXPECT_EQ(CountAcceptedRequests("shop", node, cluster_id_), 0);
   EXPECT_EQ(cluster_.Get(1, "forged").status, 404);
+
+  std::vector<Request> write = EveryRequestFrom("node3", {.cluster_id = cluster_id_});
+  std::erase_if(write, [](const Request& request) { return !std::holds_alternative<ForwardRequest>(request); });
+  EXPECT_TRUE(Eventually([&] {
+    const int leader = cluster_.Leader().value_or(1);
+    std::get<ForwardRequest>(write[0]).from = cluster_.Name(leader % 3 + 1);
+    CountAccepted(write, cluster_.Name(leader % 3 + 1), leader);
+    return cluster_.Get(1, "forged").status == 200;
+  })) << "the same write must succeed for a member";
   EXPECT_GT(CountAcceptedRequests("node3", 1, cluster_id_), 0) << "the same requests must succeed for a member";
 }
 

@@ -55,6 +55,9 @@ class HttpFuzz : public ::testing::Test {
       const FuzzAnswer answer = client.HandleLocally(request);
       EXPECT_EQ(answer.error_text, "");
       EXPECT_EQ(answer.status, 200) << Printable(request.Bytes()) << "\n" << answer.body;
+      if (request.Bytes().starts_with("GET /api/log")) {
+        EXPECT_NE(answer.body.find(R"("kind":"write")"), std::string::npos) << "the fuzzed entries must be commands";
+      }
     }
   }
 
