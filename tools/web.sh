@@ -8,7 +8,8 @@
 #   web.sh unit           component and reducer tests (Vitest)
 #   web.sh e2e            tests the page in Chromium with real clusters of build/release/bin/raftly-server
 #   web.sh engine         used by `engine.sh test`: tests the lab's engine, the static site and saved pages
-#   web.sh site           writes the lab and the documentation to build/site; SITE_URL is its public address
+#   web.sh site           writes the lab and the documentation to build/site; SITE_URL is its public address,
+#                         and REPOSITORY_URL that of the source code
 #   web.sh screenshots [PATTERN]
 #                         builds the server, and creates the pictures in docs/, or those whose description matches
 #
@@ -114,6 +115,7 @@ case ${1:-} in
     ../tools/deps.sh web
     find_chromium || { echo "web.sh $1: Chromium is required (apt-get install chromium)" >&2; exit 1; }
     needs_node
+    [[ $1 == site ]] || export REPOSITORY_URL=https://example.org/raftly
     ../tools/docs.sh
     node site/build.mjs
     [[ $1 == engine ]] || exit 0

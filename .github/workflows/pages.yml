@@ -27,6 +27,7 @@ jobs:
       - run: make engine && SITE_URL="$BASE_URL/$GITHUB_REF_NAME/" tools/web.sh site
         env:
           BASE_URL: ${{ steps.pages.outputs.base_url }}
+          REPOSITORY_URL: ${{ github.server_url }}/${{ github.repository }}
       # A deployment replaces the whole site, so the branch gh-pages keeps the files of earlier releases.
       - name: Add this release to the earlier ones
         run: |

@@ -1,5 +1,6 @@
 # Configures the site that `tools/docs.sh` builds. Pages have the same paths as in the repository; hooks.py adds them.
 site_name: Raftly
+repo_url: !ENV [REPOSITORY_URL, null]
 docs_dir: static
 site_dir: ../../build/docs
 use_directory_urls: false

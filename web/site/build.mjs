@@ -1,5 +1,6 @@
 // Used by `web.sh site`: writes the lab (web/dist) and the documentation (build/docs) to build/site as static files.
 // SITE_URL is the site's future address. It is optional, but most chat programs show no preview pictures without it.
+// REPOSITORY_URL is optional too: with it, the pages link to the source code.
 import { createHash } from "node:crypto";
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -11,6 +12,7 @@ import { describePages, PREVIEW, renderPage, renderSitemap } from "./pages.mjs";
 const inRepository = (path) => fileURLToPath(new URL(`../../${path}`, import.meta.url));
 const [dist, site] = [inRepository("web/dist"), inRepository("build/site")];
 const siteUrl = (process.env.SITE_URL ?? "").replace(/(?<=[^/])$/, "/");
+const repositoryUrl = process.env.REPOSITORY_URL ?? "";
 
 function write(path, content) {
   mkdirSync(dirname(join(site, path)), { recursive: true });
@@ -46,8 +48,9 @@ async function takePreviews(pages) {
   await Promise.all([browser.close(), server.close()]);
 }
 
-if (siteUrl && !/^https?:\/\//.test(siteUrl)) {
-  console.error(`SITE_URL must begin with https:// or http://, but it is ${process.env.SITE_URL}`);
+for (const name of ["SITE_URL", "REPOSITORY_URL"]) {
+  if (!process.env[name] || /^https?:\/\//.test(process.env[name])) continue;
+  console.error(`${name} must begin with https:// or http://, but it is ${process.env[name]}`);
   process.exit(2);
 }
 
@@ -63,7 +66,7 @@ const pages = describePages(incidents, LESSONS, [...PAGES, NOTES]);
 rmSync(site, { recursive: true, force: true });
 cpSync(inRepository("build/docs"), join(site, "manual"), { recursive: true });
 for (const file of files) write(file, readFileSync(join(dist, file)));
-for (const page of pages) write(`${page.path}index.html`, renderPage(page, labHtml, engine, siteUrl));
+for (const page of pages) write(`${page.path}index.html`, renderPage(page, labHtml, engine, siteUrl, repositoryUrl));
 if (siteUrl) write("sitemap.xml", renderSitemap(pages, siteUrl));
 
 const version = createHash("sha256").update(files.join()).digest("hex").slice(0, 8);

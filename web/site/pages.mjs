@@ -67,13 +67,14 @@ export function describePages(incidents, lessons, otherPages) {
   ];
 }
 
-// `labHtml` is web/dist/lab.html, and `engine` is the path of the WebAssembly module. `siteUrl` is the address of the
-// site, or "" if that address is unknown.
-export function renderPage(page, labHtml, engine, siteUrl) {
+// `labHtml` is web/dist/lab.html, and `engine` is the path of the WebAssembly module. `siteUrl` and `repositoryUrl` are
+// the addresses of the site and of the source code, or "" if they are unknown.
+export function renderPage(page, labHtml, engine, siteUrl, repositoryUrl) {
   const root = "../".repeat(page.path.split("/").length - 1) || "./";
   const head = [
     `<title>${escape(page.title)}</title>`,
     `<meta name="raftly-site" content="" />`,
+    repositoryUrl && `<meta name="raftly-repository" content="${escape(repositoryUrl)}" />`,
     `<meta property="og:type" content="website" />`,
     `<meta property="og:title" content="${escape(page.title)}" />`,
     `<meta property="og:description" content="${escape(page.description)}" />`,

@@ -87,6 +87,18 @@ it("works over plain HTTP, where browsers offer no service workers", async () =>
   await page.locator("#licence").waitFor();
 });
 
+it("the lab and the manual link to the repository, also on a phone", async () => {
+  const server = await serveFolder(SITE);
+  const browser = await launch();
+  onTestFinished(() => browser.close());
+  const page = await newPhone(browser);
+  await page.goto(server.url);
+  const repository = process.env.REPOSITORY_URL!;
+  expect(await page.getByRole("link", { name: "Source", exact: true }).getAttribute("href")).toBe(repository);
+  await page.getByRole("link", { name: "Documentation" }).click();
+  await page.locator(`header a[href="${repository}"]`).waitFor({ state: "attached" });
+});
+
 it.each([
   ...INCIDENTS.map(({ name, headline, happened }) => ({ name, title: headline, summary: happened })),
   ...LESSONS.map(({ name, title, summary }) => ({ name: `lesson-${name}`, title, summary })),

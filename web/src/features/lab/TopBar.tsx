@@ -34,6 +34,27 @@ function Links({ current }: { current: string }) {
   );
 }
 
+// On a phone, these links do not fit beside a page's own buttons.
+function SiteLinks({ crowded }: { crowded: boolean }) {
+  const repository = document.querySelector<HTMLMetaElement>('meta[name="raftly-repository"]')?.content;
+  const style = classNames(
+    "px-2 whitespace-nowrap text-muted hover:text-ink hover:underline",
+    crowded && "max-sm:hidden",
+  );
+  return (
+    <>
+      <a href={`${PATH_PREFIX}/manual/`} className={style}>
+        Documentation
+      </a>
+      {repository && (
+        <a href={repository} className={style}>
+          Source
+        </a>
+      )}
+    </>
+  );
+}
+
 // `current` is the name of the open page. `children` are that page's own buttons.
 export function TopBar({ current, children }: { current: string; children?: ReactNode }) {
   return (
@@ -48,11 +69,7 @@ export function TopBar({ current, children }: { current: string; children?: Reac
       </p>
       {host !== "file" && <Links current={current} />}
       <div className="ml-auto flex items-center gap-2">
-        {host === "site" && (
-          <a href={`${PATH_PREFIX}/manual/`} className="px-2 text-muted hover:text-ink hover:underline max-sm:hidden">
-            Documentation
-          </a>
-        )}
+        {host === "site" && <SiteLinks crowded={Boolean(children)} />}
         {children}
       </div>
     </header>
