@@ -1,19 +1,19 @@
 #!/bin/bash
-# Takes docs/terminals.png: the README's three nodes, each in an xterm, after the leader was killed.
+# Takes docs/terminals.png: the README's three commands, each in an xterm, after the leader was killed.
 # `tools/web.sh screenshots` runs this script, with an X server and the fonts.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 root=$PWD picture=${PICTURE:-$PWD/docs/terminals.png} folder=$(mktemp -d)
 trap 'kill $(jobs -p) $(cat "$folder"/node?) 2>/dev/null || true; wait; rm -rf "$folder"' EXIT
 cd "$folder"
+ln -s "$root/bin" .
 
 # shellcheck disable=SC2016  # the inner shell expands the variables
 for i in 1 2 3; do
-  xterm -hold -geometry "80x10+0+$(((i - 1) * 600))" -fa 'JetBrains Mono' -fs 16 -b 16 -bw 0 -uc \
+  read -ra command < <(grep -A 1 "^    bin/raftly-server -id node$i " "$root/README.md" | tr -d '\\\n'; echo)
+  xterm -hold -geometry "80x14+0+$(((i - 1) * 600))" -fa 'JetBrains Mono' -fs 16 -b 16 -bw 0 -uc \
     -bg "${BACKGROUND:-#14171c}" -fg "${FOREGROUND:-#e6e9ee}" \
-    -e bash -c '"$@" & echo $! >"$0"; wait $! 2>/dev/null; printf Killed' "node$i" \
-    "$root/bin/raftly-server" -id "node$i" -grpc-addr "localhost:700$i" -http-addr "localhost:800$i" \
-    -data-dir "data/manual$i" -peers node1=:7001,node2=:7002,node3=:7003 -http-peers node1=:8001,node2=:8002,node3=:8003 &
+    -e bash -c '"$@" & echo $! >"$0"; wait $! 2>/dev/null; printf Killed' "node$i" "${command[@]}" &
 done
 
 leader() { "$root/bin/raftly-client" -deadline 30 :8001,:8002,:8003 status | sed -n 's/^leader_id: //p'; }
