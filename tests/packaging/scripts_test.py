@@ -87,12 +87,32 @@ class DependenciesTest(FakeSystemTest):
         self.assertEqual((result.returncode, result.stdout, result.stderr), (0, "", ""))
 
     def test_conda_is_offered_and_nothing_installed_if_apt_fails_or_is_too_old(self):
-        for failing in ("update", "satisfy", "install"):
+        for failing in ("update", "check", "satisfy", "install"):
             self.add_apt(failing)
             result = self.call("deps.sh build")
             self.assertEqual(result.returncode, 1)
             self.assertNotIn("apt-get -q install", result.stdout)
             self.assertIn(WITHOUT_ROOT, result.stderr)
+
+    def test_each_lock_of_apt_is_waited_for_with_one_message(self):
+        self.add_apt(failing="nothing")
+        (self.root / "bin/sleep").unlink()
+        self.add("sleep", "true")
+        for locked in ("update", "check", "install"):
+            self.add("apt-get", f"""[ $2 = {locked} ] && echo >>{locked} && [ "$(grep -c '' {locked})" -le 3 ] || exit 0
+                                    echo 'E: Could not get lock /var/lib/a/lock. It is held by process 7' >&2; exit 100""")
+            result = self.call("deps.sh build")
+            self.assertEqual((result.returncode, result.stderr), (0, ""))
+            self.assertEqual(result.stdout.count("Waiting for another program that uses apt"), 1)
+            self.assertEqual((self.root / locked).read_text(), "\n" * 4)
+
+    def test_other_errors_of_apt_are_shown_without_waiting(self):
+        self.add_apt(failing="nothing")
+        self.add("apt-get", "echo 'E: Could not open lock file (30: Read-only file system)' >&2; exit 100")
+        result = self.call("deps.sh build")
+        self.assertEqual(result.returncode, 1)
+        self.assertIn("Read-only file system", result.stderr)
+        self.assertNotIn("Waiting", result.stdout)
 
     def test_nothing_is_printed_if_the_programs_exist(self):
         self.add(f"dnf {self.BUILD_TOOLS}")
@@ -247,6 +267,19 @@ class ReleaseCheckTest(unittest.TestCase):
         (self.root / "build/mutants.fails").unlink()
         self.assertEqual(self.check(), (["mutants"], "2 passed, 0 failed"))
         self.assertEqual(self.check(), ([], "2 passed, 0 failed"))
+
+    def test_upgrade_starts_from_the_last_tag_or_says_that_it_has_none(self):
+        def upgrade(*git_commands):
+            for command in git_commands:
+                subprocess.run(["git", *command.split()], cwd=self.root, check=True, capture_output=True)
+            environment = {name: value for name, value in os.environ.items() if name != "RELEASE"}
+            command = [self.root / "packaging/release_check.sh", "upgrade"]
+            return subprocess.run(command, text=True, capture_output=True, env=environment).stdout
+
+        self.assertRegex(upgrade(), r"compares the build with itself.\nUpgrading from \w+ \(first\)")
+        self.assertIn("compares the build with itself", upgrade("tag v1.0.0"))
+        output = upgrade("-c user.name=a -c user.email=a@b commit --allow-empty -m second")
+        self.assertRegex(output, r"=== upgrade\nUpgrading from \w+ \(first\)")
 
     def test_changed_or_new_file_repeats_all_steps(self):
         self.check()
