@@ -455,6 +455,9 @@ std::string AdviceFor(const Violation& violation) {
     case Violation::kNoWriteSucceeded:
       return "Check that NextRequest can always choose a write that Application::Succeeded accepts. If the state grows "
              "beyond a few KiB, also override Application::ExpectedSnapshotBytes.";
+    case Violation::kBackgroundWorkUnfinished:
+      return "A run is short, so shorten your timers and tick_interval for the simulator to a few seconds at most. If "
+             "they are that short already, check the commands that Tick returns, and what Apply does with them.";
     case Violation::kNotLinearizable:
       return "The state machine and the model disagree, and either one may be wrong. Also check that KeysOf names "
              "every "

@@ -18,7 +18,7 @@ constexpr size_t kDefaultLimit = 20;
 constexpr size_t kMaxLimit = 200;
 
 // GET /api/log?clock=false searches at most this many entries for those that are not clock ticks. A cluster with leases
-// writes one tick per second, so this covers 17 minutes of an idle cluster.
+// writes two ticks per second, so this covers 8 minutes of an idle cluster.
 constexpr size_t kMaxSearchedEntries = 1024;
 // The maximum size of a clock tick. Longer entries cannot be ticks, so IsClockTick does not decode them.
 constexpr size_t kMaxClockTickBytes = 160;

@@ -11,7 +11,7 @@
 //   };
 //
 // Each run creates its own Application and uses it on one thread, so the object may keep state. Several runs may
-// execute in parallel. A seed must always give the same run, so no method may depend on clocks, addresses, global
+// execute in parallel. A seed must always give the same run, so no method may depend on real clocks, addresses, global
 // variables or random numbers of its own.
 #pragma once
 
@@ -137,7 +137,8 @@ class Application {
 
   // ---- Checks that follow a whole run
 
-  // Runs before the nodes start. `now` returns the true time, as in Operation::invoked. Only checks may use it.
+  // Runs before the nodes start. `now` returns the true time, as in Operation::invoked. Checks may use it, and
+  // so may StateMachine::Tick in place of the leader's clock. Apply must not, because nodes apply at different times.
   virtual void OnClusterCreated(const std::function<Time()>& /*now*/) {}
   // Runs after the node with the number `node` has applied `entry`. Nodes are numbered from 0. For a DiskStateMachine,
   // `entry` is the last one of a batch.
@@ -149,7 +150,7 @@ class Application {
   // Runs when a client receives a response or gives up. Later requests can use what the client has learned.
   virtual absl::Status OnCompleted(const Operation&) { return absl::OkStatus(); }
   // Checks what StateMachine::Tick must achieve once the faults have ended and the clients have stopped. The run
-  // continues until the status is OK. If that takes too long, the run fails for lack of progress.
+  // continues until the status is OK. It may wait for as little as 16 s, and then fails, so shorten long timers.
   virtual absl::Status CheckEventually(const Machine&) { return absl::OkStatus(); }
   // Runs at the end of a run, on one node that has applied all committed entries, if there is such a node.
   virtual absl::Status CheckFinalState(const Machine&, const History&) { return absl::OkStatus(); }

@@ -35,7 +35,7 @@ Entries Log(uint64_t term, uint64_t index) { return {Entry{.index = {index}, .te
 TEST(PendingRequests, AProposalCompletesWithTheEntryAtItsIndexAndTerm) {
   Client client;
   PendingRequests pending;
-  pending.Accept(pending.AddProposal(kSoon, client.Proposal()), At(2, 5));
+  pending.Accept(pending.AddProposal(kSoon, client.Proposal()), At(2, 5), Time());
   auto committed = pending.Commit(Log(2, 5), /*match_term=*/true);
   ASSERT_EQ(committed.size(), 1u);
   ASSERT_EQ(committed[0].waiters.size(), 1u);
@@ -48,7 +48,7 @@ TEST(PendingRequests, AProposalCompletesWithTheEntryAtItsIndexAndTerm) {
 TEST(PendingRequests, AnEntryOfAnotherTermAtTheSameIndexAbortsTheProposal) {
   Client client;
   PendingRequests pending;
-  pending.Accept(pending.AddProposal(kSoon, client.Proposal()), At(2, 5));
+  pending.Accept(pending.AddProposal(kSoon, client.Proposal()), At(2, 5), Time());
   EXPECT_TRUE(pending.Commit(Log(3, 5), ProtectionsUnderTest().match_proposal_term)[0].waiters.empty());
   ASSERT_TRUE(client.result);
   EXPECT_TRUE(absl::IsAborted(*client.result));
@@ -57,14 +57,14 @@ TEST(PendingRequests, AnEntryOfAnotherTermAtTheSameIndexAbortsTheProposal) {
 TEST(PendingRequests, WithoutTheTermAnOverwrittenWriteIsReportedAsDone) {
   Client client;
   PendingRequests pending;
-  pending.Accept(pending.AddProposal(kSoon, client.Proposal()), At(2, 5));
+  pending.Accept(pending.AddProposal(kSoon, client.Proposal()), At(2, 5), Time());
   EXPECT_EQ(pending.Commit(Log(3, 5), /*match_term=*/false)[0].waiters.size(), 1u);
 }
 
 TEST(PendingRequests, ACommittedEntryOfALaterTermAbortsProposalsOfEarlierTermsAfterIt) {
   Client client;
   PendingRequests pending;
-  pending.Accept(pending.AddProposal(kSoon, client.Proposal()), At(2, 9));
+  pending.Accept(pending.AddProposal(kSoon, client.Proposal()), At(2, 9), Time());
   pending.Commit(Log(2, 4), true);
   EXPECT_FALSE(client.result) << "the proposed entry can still follow an entry of its own term";
   pending.Commit(Log(3, 5), true);
@@ -75,8 +75,8 @@ TEST(PendingRequests, ProposalsOfTwoTermsMayWaitAtOneIndex) {
   Client before;
   Client after;
   PendingRequests pending;
-  pending.Accept(pending.AddProposal(kSoon, before.Proposal()), At(2, 5));
-  pending.Accept(pending.AddProposal(kSoon, after.Proposal()), At(4, 5));
+  pending.Accept(pending.AddProposal(kSoon, before.Proposal()), At(2, 5), Time());
+  pending.Accept(pending.AddProposal(kSoon, after.Proposal()), At(4, 5), Time());
   auto committed = pending.Commit(Log(4, 5), true);
   EXPECT_TRUE(absl::IsAborted(*before.result));
   ASSERT_EQ(committed[0].waiters.size(), 1u);
@@ -88,7 +88,7 @@ TEST(PendingRequests, AnExpiredRequestHasAnUnknownOutcome) {
   Client hasty;
   Client long_deadline;
   PendingRequests pending;
-  pending.Accept(pending.AddProposal(kSoon, hasty.Proposal()), At(1, 1));
+  pending.Accept(pending.AddProposal(kSoon, hasty.Proposal()), At(1, 1), Time());
   pending.AddRead(kLate, long_deadline.Read());
   pending.Expire(kSoon - std::chrono::nanoseconds(1));
   EXPECT_FALSE(hasty.result);
