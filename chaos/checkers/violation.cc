@@ -230,7 +230,7 @@ constexpr KindOfViolation kKindsOfViolation[] = {
     {Violation::kLeaseEndMisreported, properties::kLease,
      "lease: the leases that end at index {index} have the keys [{expected}], but watchers see [{actual}]"},
     {Violation::kKeyExpiredEarly, properties::kLease,
-     "lease: the key {key} expired {time} ms after it was written, but its time to live is {limit} ms"},
+     "lease: the key {key} expired {time} ms after it was written or read, but its time to live is {limit} ms"},
 };
 static_assert(std::size(kKindsOfViolation) == Violation::kKindCount, "each kind needs a text");
 

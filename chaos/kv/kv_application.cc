@@ -62,10 +62,10 @@ KvApplication::Features KvApplication::ChooseFeatures(const sim::Profile& profil
   return features;
 }
 
-TickIntervals KvApplication::Features::Ticks() const {
+TickIntervals KvApplication::Ticks() const {
   TickIntervals intervals;
-  if (clock_every != Duration(0)) intervals = {clock_every, clock_every};
-  if (lease_clock_every != Duration(0)) intervals.busy = lease_clock_every;
+  if (features_.clock_every != Duration(0)) intervals = {features_.clock_every, features_.clock_every};
+  if (features_.lease_clock_every != Duration(0)) intervals.busy = features_.lease_clock_every;
   return intervals;
 }
 
@@ -183,8 +183,9 @@ sim::Proposal KvApplication::BeforePropose(const KvMachine& machine, std::string
 
 std::shared_ptr<void> KvApplication::StartBackgroundWork(KvMachine& machine, RaftNode& node, EventLoop& loop) {
   struct RunningClock {
-    RunningClock(const KvStore& store, RaftNode& raft, EventLoop& timers, const Features& features)
-        : consensus(raft, timers), clock(consensus, store, timers, features.saved_responses, features.Ticks()) {
+    RunningClock(const KvStore& store, RaftNode& raft, EventLoop& timers, IdempotencyLimits limits,
+                 TickIntervals intervals)
+        : consensus(raft, timers), clock(consensus, store, timers, limits, intervals) {
       clock.Start();
     }
     RaftConsensus consensus;
@@ -192,7 +193,7 @@ std::shared_ptr<void> KvApplication::StartBackgroundWork(KvMachine& machine, Raf
   };
   if (features_.clock_every == Duration(0) && features_.lease_clock_every == Duration(0)) return nullptr;
   if (features_.clock_every != Duration(0)) repeating_caller_.Attach(node, loop, now_);
-  return std::make_shared<RunningClock>(machine.store(), node, loop, features_);
+  return std::make_shared<RunningClock>(machine.store(), node, loop, features_.saved_responses, Ticks());
 }
 
 // ---- Faults --------------------------------------------------------------------------------------------------------

@@ -64,6 +64,9 @@ class KvApplication : public sim::Application<KvMachine> {
   // The clients keep the versions and leases that they know from the old cluster.
   void OnRestored(const KvMachine& machine, Index index) override;
 
+ protected:
+  virtual TickIntervals Ticks() const;
+
  private:
   // The settings that only runs with complex clients use.
   struct Features {
@@ -73,8 +76,6 @@ class KvApplication : public sim::Application<KvMachine> {
     IdempotencyLimits saved_responses;
     // How often the leader advances that clock while leases exist. 0 means that the clients use no leases.
     Duration lease_clock_every{};
-
-    TickIntervals Ticks() const;
   };
   static Features ChooseFeatures(const sim::Profile& profile);
   void Report(const Violation& violation);

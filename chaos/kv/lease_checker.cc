@@ -39,7 +39,7 @@ absl::Status LeaseChecker::OnApplied(const Entry& entry, const KvMachine& machin
   if (live_.empty() && expiring_.empty() && stats.leases == 0 && stats.expiring_keys == 0) return absl::OkStatus();
   const Command command = entry.type == EntryType::kNormal ? DecodeCommand(entry.data.view()) : Command();
   FollowCommand(command, entry.index, machine);
-  for (auto& [key, expiring] : expiring_) expiring.written = expiring.written.value_or(now);
+  for (auto& [key, expiring] : expiring_) expiring.promised = expiring.promised.value_or(now);
 
   absl::Status status;
   const size_t ended = std::erase_if(live_, [&](LeaseId id) {
@@ -62,11 +62,17 @@ absl::Status LeaseChecker::OnApplied(const Entry& entry, const KvMachine& machin
 
 absl::Status LeaseChecker::TakeExpiredKeys(const KvMachine& machine, Time now, std::set<std::string>& expired) {
   absl::Status status;
+  for (auto& [key, expiring] : expiring_) {
+    // A read just before this tick gives the strongest promise.
+    if (now + expiring.remaining > *expiring.promised + expiring.ttl) expiring = {expiring.remaining, now};
+    if (const auto found = machine.Find(key))
+      expiring.remaining = std::chrono::milliseconds(machine.store().RemainingMs(*found).value_or(0));
+  }
   std::erase_if(expiring_, [&](const auto& one) {
     const auto& [key, expiring] = one;
     if (machine.Find(key)) return false;
     expired.insert(key);
-    if (const Duration lasted = now - *expiring.written; !IsLongEnough(lasted, expiring.ttl))
+    if (const Duration lasted = now - *expiring.promised; !IsLongEnough(lasted, expiring.ttl))
       status.Update(
           ViolationError({.kind = Violation::kKeyExpiredEarly, .time = lasted, .limit = expiring.ttl, .key = key}));
     return true;
@@ -85,7 +91,7 @@ void LeaseChecker::FollowCommand(const Command& command, Index at, const KvMachi
   attached_.erase(command.key);
   if (command.lease) attached_.emplace(command.key, command.lease);
   expiring_.erase(command.key);
-  if (command.ttl_ms != 0) expiring_[command.key].ttl = std::chrono::milliseconds(command.ttl_ms);
+  if (command.ttl_ms != 0) expiring_[command.key] = {std::chrono::milliseconds(command.ttl_ms)};
 }
 
 absl::Status LeaseChecker::OnCompleted(const Operation& operation) {
@@ -125,10 +131,9 @@ void LeaseChecker::OnRestored(const KvMachine& machine) {
     live_.insert(id);
   }
   const KvStore::Page all = machine.store().List("", "", SIZE_MAX, SIZE_MAX);
-  for (const auto& [key, found] : all.keys) {
+  for (const auto& [key, found, remaining_ms] : all.keys) {
     if (found.lease) attached_.emplace(key, found.lease);
-    if (const auto remaining_ms = machine.store().RemainingMs(found))
-      expiring_[key].ttl = std::chrono::milliseconds(*remaining_ms);
+    if (remaining_ms) expiring_[key] = {std::chrono::milliseconds(*remaining_ms)};
   }
 }
 

@@ -3,7 +3,8 @@
 //   acknowledged. The checker uses the true time, and not the replicated clock.
 // - The entry that ends a lease deletes exactly the keys that are attached to it, and watchers see these deletions.
 // - A lease that nobody keeps alive expires.
-// - A key with a time to live lasts for at least that long after its write was first applied, and then expires.
+// - A key with a time to live lasts for at least that long after its write was first applied, and then expires. It also
+//   lasts for at least the remaining time that a read can show at any moment.
 //
 // It sees each committed entry once, in log order, when the first node applies it.
 #pragma once
@@ -40,9 +41,11 @@ class LeaseChecker {
     std::optional<Time> expired = {};  // not set if a client revoked the lease
   };
 
+  // The strongest promise about a key: at the time `promised`, it had `ttl` to live.
   struct ExpiringKey {
     Duration ttl{};
-    std::optional<Time> written = {};  // after a restore, not set until the first entry is applied
+    std::optional<Time> promised = {};  // after a restore, not set until the first entry is applied
+    Duration remaining = ttl;           // what a read shows until the next tick
   };
 
   void FollowCommand(const Command& command, Index at, const KvMachine& machine);

@@ -16,9 +16,9 @@
 //
 // Every write carries a random 128-bit id in its Idempotency-Key header. If the cluster sees an id again, it returns
 // the original response instead of repeating the write. So the client can safely resend an unanswered write to another
-// node until the call's deadline. The cluster remembers each id for at least 60 seconds. The header also contains a
-// recent log index, with which the cluster refuses attempts that arrive later. The client takes that index from its
-// previous write, or asks for it if it has not written for 10 seconds.
+// node until the call's deadline. The cluster remembers each id for at least 60 seconds after the first attempt was
+// sent. The header also contains a recent log index, with which the cluster refuses attempts that arrive later. The
+// client takes that index from its previous write, or asks for it if it has not written for 10 seconds.
 //
 // Errors, as absl::StatusCode:
 //   kUnavailable        no node executed the request before the deadline; it certainly had no effect
@@ -95,6 +95,9 @@ struct VersionedValue {
   // True if an Add or Append succeeded, but the resulting `value` is unknown. This happens if the request was retried
   // after the cluster had discarded its saved copy of the result.
   bool value_dropped = false;
+  // Only Get sets these two; see KeyValue.
+  uint64_t lease = 0;
+  std::optional<std::chrono::milliseconds> remaining = {};
 };
 
 struct Lease {
@@ -116,6 +119,10 @@ struct KeyValue {
   std::string key = {};
   std::string value = {};  // the key's value; empty if ListOptions::values is false
   uint64_t version = 0;
+  uint64_t lease = 0;  // the lease to which the key is attached; 0: none
+  // If the key has a time to live: for how long it will at least still exist. To keep the deadline, pass this to Put as
+  // WriteOptions::ttl. Less than one second is no valid `ttl`, so treat such a key as expired.
+  std::optional<std::chrono::milliseconds> remaining = {};
 };
 
 struct Page {
@@ -263,6 +270,7 @@ class Client {
 
  private:
   friend class HeldLease::Impl;
+  friend absl::StatusOr<bool> HasLifetime(Client& client, const std::string& key);
   explicit Client(std::unique_ptr<Endpoints> endpoints, std::chrono::milliseconds deadline);
 
   absl::StatusOr<Lease> KeepAlive(uint64_t id, std::chrono::milliseconds deadline);

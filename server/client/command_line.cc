@@ -471,7 +471,8 @@ Keys:
   put KEY -stdin [-allow-empty]
                           set a key to the raw bytes on standard input; empty
                           input needs -allow-empty
-  get KEY [-stale] [-raw] print a key's value; with -raw, its exact bytes
+  get KEY [-stale] [-raw] print a key's value, and its lease or remaining time;
+                          with -raw, only the value's exact bytes
   delete KEY [-if-version N]
                           delete a key
   delete PREFIX -prefix [-all]
@@ -492,7 +493,8 @@ Keys:
                           or standard input
   import [FILE]           load the output of list -all -json from FILE or
                           standard input; overwrites keys, deletes nothing, is
-                          not atomic, and makes expiring keys permanent
+                          not atomic, keeps the remaining times to live, and
+                          makes keys with a lease permanent
 
 Leases:
   lock NAME [-ttl SECONDS] [-wait SECONDS] [-close] -- COMMAND...

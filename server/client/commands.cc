@@ -18,6 +18,7 @@
 #include "base/json.h"
 #include "base/json_bytes.h"
 #include "base/json_writer.h"
+#include "base/readable.h"
 #include "base/terminal.h"
 #include "base/utf8.h"
 #include "raftly/client.h"
@@ -56,16 +57,26 @@ absl::StatusOr<std::string> ReadInput(const std::string& path) {
   return text;
 }
 
-// Returns a text like {"key":"k","value":"v","version":7}, without "value" if `value` is nullopt.
-std::string JsonLine(const std::string& key, const std::optional<std::string>& value, uint64_t version) {
-  std::string line = R"({"key":)" + JsonString(key);
-  if (value) AppendBytesField(line += ',', "value", *value);
-  return absl::StrCat(line, R"(,"version":)", version, "}");
+// Returns a text like {"key":"k","value":"v","version":7}, with "lease" and "remaining_ms" if the key has them.
+std::string JsonLine(const client::KeyValue& found, bool with_value) {
+  std::string line = R"({"key":)" + JsonString(found.key);
+  if (with_value) AppendBytesField(line += ',', "value", found.value);
+  absl::StrAppend(&line, R"(,"version":)", found.version);
+  if (found.lease != 0) absl::StrAppend(&line, R"(,"lease":)", found.lease);
+  if (found.remaining) absl::StrAppend(&line, R"(,"remaining_ms":)", found.remaining->count());
+  return line + "}";
 }
 
 // Returns a value for a line of text, which never contains binary data.
 std::string Shown(const std::string& value) {
   return IsUtf8(value) ? value : absl::StrCat("<", value.size(), " bytes of binary data>");
+}
+
+std::string ToText(const client::KeyValue& found) {
+  std::string line = absl::StrCat(found.key, " = ", Shown(found.value));
+  if (found.lease != 0) absl::StrAppend(&line, "  (lease ", found.lease, ")");
+  if (found.remaining) absl::StrAppend(&line, "  (expires in ", ReadableDuration(found.remaining->count()), ")");
+  return line;
 }
 
 // Keeps the keys and values of other clients from controlling the terminal. The escapes are valid in JSON too.
@@ -108,7 +119,7 @@ std::string ToText(const client::TransactionResult& result) {
 
 std::string JsonLine(const client::Change& change) {
   return JoinObjects(Dump({{"id", change.id}, {"op", change.deleted ? "delete" : "put"}}),
-                     JsonLine(change.key, change.deleted ? std::nullopt : std::optional(change.value), change.version));
+                     JsonLine({change.key, change.value, change.version}, /*with_value=*/!change.deleted));
 }
 
 std::string ToText(const client::Change& change) {
@@ -251,7 +262,7 @@ class Runner {
 
   absl::Status PrintVersion(const absl::StatusOr<uint64_t>& version, const std::string& text) {
     if (!version.ok()) return version.status();
-    PrintLine(command_.json ? JsonLine(command_.key, std::nullopt, *version) : text);
+    PrintLine(command_.json ? JsonLine({.key = command_.key, .version = *version}, /*with_value=*/false) : text);
     return absl::OkStatus();
   }
 
@@ -261,8 +272,8 @@ class Runner {
       return PrintVersion(value->version,
                           absl::StrCat("OK: done at version ", value->version, "; the value is no longer stored"));
     }
-    PrintLine(command_.json ? JsonLine(command_.key, value->value, value->version)
-                            : absl::StrCat(command_.key, " = ", Shown(value->value)));
+    const client::KeyValue found{command_.key, value->value, value->version, value->lease, value->remaining};
+    PrintLine(command_.json ? JsonLine(found, /*with_value=*/true) : ToText(found));
     return absl::OkStatus();
   }
 
@@ -353,9 +364,7 @@ class Runner {
       const auto page = client.List(options);
       if (!page.ok()) return page.status();
       for (const client::KeyValue& found : page->keys) {
-        const auto value = command_.values ? std::optional(found.value) : std::nullopt;
-        PrintLine(command_.json ? JsonLine(found.key, value, found.version)
-                                : found.key + (command_.values ? " = " + Shown(found.value) : ""));
+        PrintLine(command_.json ? JsonLine(found, command_.values) : command_.values ? ToText(found) : found.key);
       }
       if (!page->next) return absl::OkStatus();
       if (!command_.all) {
@@ -377,7 +386,13 @@ class Runner {
     if (!lines.ok()) return lines.status();
     const auto count = ImportKeys(client, *lines);
     if (!count.ok()) return count.status();
-    PrintLine(command_.json ? Dump({{"imported", *count}}) : absl::StrCat("OK: imported ", *count, " keys"));
+    Json json = {{"imported", count->imported}};
+    std::string text = absl::StrCat("OK: imported ", count->imported, " keys");
+    if (const size_t leased = count->made_permanent; leased > 0) {
+      json["made_permanent"] = leased;
+      absl::StrAppend(&text, "; ", leased, " of them had a lease and ", leased == 1 ? "is" : "are", " now permanent");
+    }
+    PrintLine(command_.json ? Dump(json) : text);
     return absl::OkStatus();
   }
 

@@ -13,6 +13,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
+#include "base/parse_number.h"
 #include "server/client/responses.h"
 #include "server/http/client/connect_error.h"
 #include "server/http/client/http_client.h"
@@ -42,7 +43,7 @@ constexpr seconds kUnsupportedRetryTimeout{2};
 constexpr seconds kReuseWithin{20};
 constexpr size_t kMaxIdle = 64;
 constexpr char kIndexSeparator[] = "@index=";
-// How long the index from a response is used for new writes. The cluster accepts it for at least 60 seconds, which
+// How long the index from a response is used for new writes. The cluster accepts it for at least 59 seconds, which
 // leaves time for retries. An older index is safe too, but its refusal would leave the outcome of a retry unknown.
 constexpr seconds kIndexLifetime{10};
 
@@ -337,7 +338,10 @@ Endpoints::Attempt Endpoints::TryEndpoint(size_t index, const Request& request, 
                   .answer = {result->status, std::move(result->body), result->get_header_value("ETag")},
                   .backoff = RetryAfter(*result)};
   attempt.why = Describe(attempt.answer);
-  if (uint64_t log_index = 0; absl::SimpleAtoi(result->get_header_value("Raftly-Index"), &log_index)) {
+  const auto number = [&](const char* header) { return ParseNumber<uint64_t>(result->get_header_value(header)); };
+  attempt.answer.lease = number("Raftly-Lease").value_or(0);
+  if (const auto ms = number("Raftly-Remaining-Ms")) attempt.answer.remaining = milliseconds(*ms);
+  if (const auto log_index = number("Raftly-Index")) {
     MutexLock lock(mutex_);
     index_ = attempt.answer.index = log_index;
     index_expires_ = Clock::now() + kIndexLifetime;

@@ -73,6 +73,8 @@ struct Response {
   std::string body = {};
   std::string etag = {};
   std::optional<uint64_t> index = {};  // the header Raftly-Index: a log index that the cluster has reached
+  uint64_t lease = 0;                  // the header Raftly-Lease
+  std::optional<std::chrono::milliseconds> remaining = {};  // the header Raftly-Remaining-Ms
 };
 
 // Returns a text like "the server answered 412: …".

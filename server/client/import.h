@@ -9,8 +9,14 @@
 
 namespace raftly {
 
-// Checks all of `lines`, and then writes their keys in order, in batches. Returns the number of keys. An error says how
-// many were written. Input without any key is an error.
-absl::StatusOr<size_t> ImportKeys(client::Client& client, const std::string& lines);
+struct ImportCount {
+  size_t imported = 0;
+  size_t made_permanent = 0;  // the imported keys that had a lease
+};
+
+// Checks all of `lines`, and then writes their keys in order, in batches. A key that expires gets its remaining time,
+// or the shortest time to live if that is longer. An error says how many keys were written. Input without any key is an
+// error.
+absl::StatusOr<ImportCount> ImportKeys(client::Client& client, const std::string& lines);
 
 }  // namespace raftly

@@ -17,6 +17,8 @@
 #include <future>
 #include <map>
 #include <optional>
+#include <ranges>
+#include <set>
 #include <string>
 #include <thread>
 #include <tuple>
@@ -26,6 +28,7 @@
 #include "absl/strings/str_cat.h"
 #include "base/parse_number.h"
 #include "server/client/endpoints.h"
+#include "server/client/lifetime.h"
 #include "server/client/locked_command.h"
 
 namespace raftly {
@@ -75,11 +78,12 @@ absl::Status CommandDidNotRun(const absl::Status& why) {
           absl::StrCat("the command did not run: ", why.message())};
 }
 
-// One key in the queue of a lock. The key with the lowest version holds the lock.
+// One key in the queue of a lock. The key with the lowest version holds the lock. A key with neither a lease nor a time
+// to live does not count: a plain put or an import has left it, and it would never go away.
 class QueueEntry {
  public:
-  QueueEntry(client::Client& client, const std::string& name, uint64_t lease, const LockReport& report)
-      : client_(client), name_(name), prefix_(name + "/"), lease_(lease), report_(report) {}
+  QueueEntry(client::Client& client, const std::string& name, uint64_t lease)
+      : client_(client), name_(name), prefix_(name + "/"), lease_(lease) {}
 
   std::string key() const { return absl::StrCat(prefix_, lease_); }
   uint64_t token() const { return token_; }
@@ -100,13 +104,16 @@ class QueueEntry {
       const bool timed_out = timeout.stop_requested();
       const absl::StatusOr<Keys> keys = ReadQueue();
       if (!keys.ok()) return keys.status();
-      const auto own = keys->find(token_);
+      const auto own = keys->find({token_, key()});
       if (own == keys->end()) return absl::NotFoundError(key() + " was deleted while it waited for the lock");
       if (own == keys->begin()) return absl::OkStatus();
-      if (timed_out) return Busy(keys->begin()->second);
-      const std::string& predecessor = std::prev(own)->second.key;
-      WarnIfPermanent(predecessor);
-      absl::Status watched = AwaitChange(predecessor, timeout.get_token());
+      // The first key is the holder, and the last one is our predecessor.
+      const std::ranges::subrange earlier(keys->begin(), own);
+      const auto other = timed_out ? FindLive(earlier) : FindLive(earlier | std::views::reverse);
+      if (!other.ok()) return other.status();
+      if (*other == nullptr) continue;  // our own key may have gone meanwhile
+      if (timed_out) return Busy(**other);
+      absl::Status watched = AwaitChange((*other)->first.second, timeout.get_token());
       if (!watched.ok() && !absl::IsOutOfRange(watched) && !absl::IsCancelled(watched)) return watched;
     }
   }
@@ -115,12 +122,14 @@ class QueueEntry {
   void AwaitLoss() {
     while (!AwaitChange(key(), {}).ok()) {
       client::SleepUntil(Clock::now() + kRewatchPause, {});
-      if (const absl::StatusOr<Keys> keys = ReadQueue(); keys.ok() && !keys->contains(token_)) return;
+      if (const absl::StatusOr<Keys> keys = ReadQueue(); keys.ok() && !keys->contains({token_, key()})) return;
     }
   }
 
  private:
-  using Keys = std::map<uint64_t, client::KeyValue>;  // of the holder and the waiters, by version
+  // The version and the name of a key. The keys of one transaction have the same version.
+  using Place = std::pair<uint64_t, std::string>;
+  using Keys = std::map<Place, std::string>;  // of the holder and the waiters, with their values
 
   absl::StatusOr<Keys> ReadQueue() {
     Keys keys;
@@ -131,7 +140,8 @@ class QueueEntry {
       if (!index) index = page->index;
       for (const client::KeyValue& found : page->keys) {
         // The keys of another lock NAME/part do not wait for this lock.
-        if (found.key.find('/', prefix_.size()) == std::string::npos) keys[found.version] = found;
+        if (found.key.find('/', prefix_.size()) != std::string::npos) continue;
+        if (Place place{found.version, found.key}; !skipped_.contains(place)) keys[place] = found.value;
       }
       after = page->next;
     }
@@ -146,25 +156,29 @@ class QueueEntry {
         stop);
   }
 
-  absl::Status Busy(const client::KeyValue& holder) const {
+  absl::Status Busy(const Keys::value_type& holder) const {
+    const auto& [place, value] = holder;
     return absl::AlreadyExistsError(
-        absl::StrCat("the lock ", name_, " is held by ", holder.value.empty() ? holder.key : holder.value));
+        absl::StrCat("the lock ", name_, " is held by ", value.empty() ? place.second : value));
   }
 
-  // For example, `import` has copied the key without its lease.
-  void WarnIfPermanent(const std::string& other) {
-    const std::optional<uint64_t> its_lease = ParseNumber<uint64_t>(other.substr(prefix_.size()));
-    if ((its_lease && !absl::IsNotFound(client_.GetLease(*its_lease).status())) || !client_.Get(other).ok()) return;
-    report_(absl::UnavailableError(absl::StrCat(
-        "waiting for the key ", other, ", which may never expire: it names no lease that this client can see")));
+  // Returns the first of `keys` that still exists and counts, or null. ReadQueue then skips those before it.
+  absl::StatusOr<const Keys::value_type*> FindLive(const auto& keys) {
+    for (const Keys::value_type& other : keys) {
+      const absl::StatusOr<bool> counts = client::HasLifetime(client_, other.first.second);
+      if (!counts.ok()) return counts.status();
+      if (*counts) return &other;
+      skipped_.insert(other.first);
+    }
+    return nullptr;
   }
 
   client::Client& client_;
   const std::string name_;
   const std::string prefix_;
   const uint64_t lease_;
-  const LockReport& report_;
   uint64_t token_ = 0;
+  std::set<Place> skipped_;
   uint64_t read_at_ = 0;  // the log index at which the last complete ReadQueue began
 };
 
@@ -219,7 +233,7 @@ class Keeper {
     auto held = client_.HoldLease(lease_, [this](const absl::Status& why) { lease_loss_.set_value(why); });
     if (!held.ok()) return held.status();
     held_ = *std::move(held);
-    entry_.emplace(client_, options_.key, lease_, report_);
+    entry_.emplace(client_, options_.key, lease_);
     turn_ = InBackground([this, holder = command_.Describe()] { return entry_->AwaitTurn(holder, options_.wait); });
     while (turn_.wait_for(kLockPollInterval) != std::future_status::ready) {
       if (absl::Status status = CheckStillWaiting(); !status.ok()) return status;

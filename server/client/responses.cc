@@ -54,6 +54,15 @@ absl::StatusCode CodeOf(int status) {
 
 uint64_t Version(const JsonObject& object, std::string_view name) { return object.Get<uint64_t>(name, 0); }
 
+KeyValue KeyValueOf(const JsonObject& object) {
+  KeyValue found{.key = object.Get<std::string>("key"),
+                 .value = FindBytes(object, "value").value_or(""),
+                 .version = Version(object, "version"),
+                 .lease = object.Get<uint64_t>("lease", 0)};
+  if (const auto ms = object.Find<int64_t>("remaining_ms")) found.remaining = std::chrono::milliseconds(*ms);
+  return found;
+}
+
 void AppendStep(std::string* out, const Step& step) {
   absl::StrAppend(out, R"({"op":)", JsonString(kOps[static_cast<size_t>(step.op)]), R"(,"key":)", JsonString(step.key));
   // Fields that are set but do not belong to the operation are sent too, so that the server rejects the step.
@@ -120,15 +129,16 @@ bool IsUnknownPath(const Response& answer) {
   return document.object().Get<bool>("unknown_path", false);
 }
 
+absl::StatusOr<KeyValue> ReadKey(const std::string& body) {
+  JsonDocument document(body);
+  return Checked(document, KeyValueOf(document.object()));
+}
+
 absl::StatusOr<Page> ReadPage(const std::string& body) {
   JsonDocument document(body);
   const JsonObject object = document.object();
   Page page{.next = object.Find<std::string>("next"), .index = Version(object, "index")};
-  for (const JsonObject& key : object.Get<std::vector<JsonObject>>("keys")) {
-    page.keys.push_back({.key = key.Get<std::string>("key"),
-                         .value = FindBytes(key, "value").value_or(""),
-                         .version = Version(key, "version")});
-  }
+  for (const JsonObject& key : object.Get<std::vector<JsonObject>>("keys")) page.keys.push_back(KeyValueOf(key));
   return Checked(document, std::move(page));
 }
 

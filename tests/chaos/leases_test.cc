@@ -103,6 +103,28 @@ TEST(LeaseChecker, FindsAKeyThatExpiresEarly) {
               ::testing::HasSubstr("ms after it was written"));
 }
 
+TEST(LeaseChecker, FindsAClockThatCountsTheWholeWaitForATick) {
+  struct Unlimited : KvApplication {
+    explicit Unlimited(const sim::Profile& profile) : KvApplication(profile, {}) {}
+    TickIntervals Ticks() const override {
+      TickIntervals intervals = KvApplication::Ticks();
+      intervals.max_lag = std::chrono::hours(1);
+      return intervals;
+    }
+  };
+  // Random seeds reveal this bug too, but only a few in a thousand, because it needs slow commits.
+  Settings slow{.client_timeout = std::chrono::seconds(10), .complex_clients = 3};
+  slow.disks.sync_high = std::chrono::milliseconds(500);
+  slow.quiet_duration = std::chrono::seconds(30);
+  std::string violation;
+  for (slow.seed = 1; slow.seed <= 200 && violation.empty(); ++slow.seed) {
+    const SimulationOptions options{.seed = slow.seed, .protections = {}};
+    ASSERT_EQ(RunSimulation(options, slow).violation, "");
+    violation = RunSimulation(sim::FactoryOf<Unlimited>(), options, slow).violation;
+  }
+  EXPECT_THAT(violation, ::testing::HasSubstr("ms after it was written or read"));
+}
+
 TEST(LeaseChecker, FindsAKeyThatNeverExpires) {
   const auto lengthen = [](Command command) {
     const bool expires = command.op == Command::Op::kPut && command.ttl_ms != 0;

@@ -1,9 +1,11 @@
 """Tests the commands `lock`, `import` and `list` of raftly-client with a real cluster."""
 
 import contextlib
+import http.client
 import json
 import os
 import pathlib
+import re
 import shlex
 import signal
 import socket
@@ -12,8 +14,11 @@ import sys
 import tempfile
 import threading
 import unittest
+from concurrent.futures import ThreadPoolExecutor
+from unittest import mock
 
-from support import HANG, TIMEOUT, Cluster, ScriptedServer, eventually, main, program, raw_response, unused_address
+from support import HANG, TIMEOUT, Cluster, ScriptedServer, eventually, main, program, raw_response, run, single_node
+from support import unused_address
 
 import raftly
 
@@ -119,12 +124,79 @@ class LockTest(CommandTest):
         self.client.put(f"{self.name}/part/7", "")
         self.assertEqual(self.finish(self.locked("true")), (0, ""))
 
-    def test_key_without_a_lease_that_blocks_the_lock_is_named(self):
-        self.client.put(f"{self.name}/999999", "")
-        waiter = self.locked("true")
-        self.assertIn("/999999, which may never expire", waiter.stdout.readline())
-        self.client.delete(f"{self.name}/999999")
-        self.assertEqual(self.finish(waiter), (0, ""))
+    def assert_both_locks_wait(self, release, address=None, token=""):
+        """Checks that neither lock is granted before `release` is called, and that both are granted afterwards."""
+        (self.folder / "token").write_text(token)
+        flags = ["-token-file", "token"] if token else []
+        status, output = self.finish(self.locked("echo ran", "-wait", "0", *flags, address=address))
+        self.assertEqual(status, 75, output)
+        client = self.enterContext(raftly.Client([address or self.cluster.addresses[0]], token, deadline=TIMEOUT))
+        waits, holds = threading.Event(), threading.Event()
+        await_change = client._await_change
+
+        def note_wait(*arguments):
+            waits.set()
+            return await_change(*arguments)
+
+        def lock():
+            with mock.patch.object(client, "_await_change", note_wait), client.lock(self.name, ttl=600) as held:
+                holds.set()
+                return held.key
+
+        with ThreadPoolExecutor() as pool, mock.patch.object(client, "_watch_lock", lambda *given: given[3].set()):
+            locking = pool.submit(lock)
+            self.assertTrue(eventually(lambda: waits.is_set() or locking.done()))
+            held_early = holds.is_set()
+            release()
+            locking.result(TIMEOUT)
+        self.assertFalse(held_early)
+        self.assertEqual(self.finish(self.locked("echo ran", *flags, address=address)), (0, "ran\n"))
+        return output
+
+    def test_key_without_a_lease_blocks_neither_lock_and_hides_no_holder(self):
+        with self.client.lock(self.name, ttl=600) as lock:
+            self.client.put(lock.key, "east:9000")
+        lease = self.client.grant_lease(600)
+        # These keys have the same version, as after an import.
+        steps = [{"op": "put", "key": f"{self.name}/{name}", "value": name} for name in ("a", "holder", "z")]
+        steps[1]["lease"] = lease
+        self.client.transact({}, steps)
+        self.assertIn("is held by holder", self.assert_both_locks_wait(lambda: self.client.revoke_lease(lease)))
+        self.assertEqual(len(self.stored()), 3)
+
+    def test_key_with_a_time_to_live_holds_the_lock_until_a_plain_put(self):
+        self.client.put(f"{self.name}/holder", "", ttl=3600)
+        self.assert_both_locks_wait(lambda: self.client.put(f"{self.name}/holder", ""))
+
+    def test_holder_whose_lease_the_token_cannot_see_keeps_the_lock(self):
+        made = [run(program("raftly-server"), "-new-token", name, "read,write").splitlines() for name in ("all", "narrow")]
+        entries = [json.loads(made[0][1]), json.loads(made[1][1]) | {"prefixes": [self.name]}]
+        (self.folder / "tokens").write_text(json.dumps(entries))
+        address = self.enterContext(single_node(program("raftly-server"), "-id", "a", "-data-dir", self.folder / "data",
+                                                "-tokens", self.folder / "tokens"))
+        holder, narrow = (self.enterContext(raftly.Client([address], token, deadline=TIMEOUT)) for token, _ in made)
+        lease = holder.grant_lease(600)
+        holder.put(f"{self.name}/{lease}", "", lease=lease)
+        self.assertIsNone(narrow.get_lease(lease))
+        self.assert_both_locks_wait(lambda: holder.revoke_lease(lease), address, made[1][0])
+
+    def test_holder_keeps_the_lock_if_only_a_read_in_json_shows_its_lease(self):
+        def as_an_older_server():
+            request = proxy.requests[-1]
+            method, target, _ = request.line.split()
+            if target.startswith("/api/watch"):
+                return raw_response(410)
+            with contextlib.closing(http.client.HTTPConnection(self.cluster.addresses[0])) as connection:
+                connection.request(method, target, request.body)
+                response = connection.getresponse()
+                body = response.read().decode()
+            body = re.sub(r',"lease":\d+', "", body) if target.startswith("/keys?") else body
+            return raw_response(response.status, body, f"ETag: {response.getheader('ETag')}\r\n")
+
+        proxy = self.enterContext(ScriptedServer(as_an_older_server))
+        lease = self.client.grant_lease(600)
+        self.client.put(f"{self.name}/{lease}", "", lease=lease)
+        self.assert_both_locks_wait(lambda: self.client.revoke_lease(lease), proxy.address)
 
     def test_five_contenders_exclude_each_other_while_the_leader_is_killed(self):
         script = "mkdir inside || exit 9; echo $RAFTLY_LOCK_TOKEN; cat; rmdir inside"
@@ -414,7 +486,8 @@ class ImportTest(CommandTest):
 
     def test_invalid_last_line_prevents_every_write(self):
         for line in ('{"key":"k","val', '{"key":"k","version":3}', '{"key":"","value":""}',
-                     self.lines(["x" * ((1 << 20) + 1)]), '{"key":"k","value_base64":"!"}'):
+                     self.lines(["x" * ((1 << 20) + 1)]), '{"key":"k","value_base64":"!"}',
+                     '{"key":"k","value":"","remaining_ms":-1}', '{"key":"k","value":"","remaining_ms":31536000001}'):
             status, output = self.finish(self.start("import"), self.lines(["v"] * 200) + line)
             self.assertEqual((status, self.stored()), (1, {}))
             self.assertIn("line 201: ", output)
@@ -442,7 +515,27 @@ class ImportTest(CommandTest):
         self.client.delete(key)
         self.assertEqual(self.finish(self.start("import"), exported)[0], 0)
         self.assertEqual(self.finish(self.start("get", key, "-raw")), (0, value))
-        self.assertEqual(self.finish(self.start("get", key)), (0, f"{key} = <6 bytes of binary data>\n"))
+        self.assertRegex(self.finish(self.start("get", key))[1], r"= <6 bytes of binary data>  \(expires in \d+ min\)\n$")
+
+    def test_export_keeps_the_remaining_time_and_import_counts_the_lost_leases(self):
+        lease = self.client.grant_lease(3600)
+        for name, options in (("expires", {"ttl": 3600}), ("leased", {"lease": lease}), ("stays", {})):
+            self.client.put(f"{self.name}/{name}", "v", **options)
+        self.assertRegex(self.finish(self.start("list", self.name))[1],
+                         rf"expires = v  \(expires in \d+ min\)\n.*leased = v  \(lease {lease}\)\n.*stays = v\n$")
+        self.assertEqual(json.loads(self.finish(self.start("get", f"{self.name}/leased", "-json"))[1])["lease"], lease)
+        exported = self.finish(self.start("list", self.name, "-json"))[1]
+        self.assertEqual(self.finish(self.start("import"), exported),
+                         (0, "OK: imported 3 keys; 1 of them had a lease and is now permanent\n"))
+        expires, leased, stays = self.client.list(self.name).keys
+        self.assertAlmostEqual(expires.remaining, 3600, delta=600)
+        self.assertEqual((leased.lease, leased.remaining, stays.remaining), (0, None, None))
+        self.assertEqual(self.finish(self.start("import", "-json"), exported)[1], '{"imported":3,"made_permanent":1}\n')
+
+    def test_key_with_less_than_the_shortest_time_to_live_is_imported_and_expires(self):
+        lines = [json.dumps({"key": f"{self.name}/{ms}", "value": "", "remaining_ms": ms}) for ms in (0, 999)]
+        self.assertEqual(self.finish(self.start("import"), "\n".join(lines)), (0, "OK: imported 2 keys\n"))
+        self.assertTrue(eventually(lambda: not self.stored()))
 
     def test_terminal_gets_no_control_characters_of_keys_and_values(self):
         self.client.put(self.name + "/\x1b", "a\x1b[2J\x9bé\tb")

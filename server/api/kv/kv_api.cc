@@ -70,13 +70,15 @@ HttpResponse RenderPage(const KvStore::Page& page, bool values) {
   std::string json = "{\"keys\":[";
   std::string_view next = page.next;
   for (size_t i = 0; i < page.keys.size(); ++i) {
-    const auto& [key, found] = page.keys[i];
+    const auto& [key, found, remaining_ms] = page.keys[i];
     const size_t before = json.size();
     if (i > 0) json += ',';
     json += "{\"key\":";
     AppendJsonString(json, key);
     if (values) AppendBytesField(json += ',', "value", found.value.view());
-    absl::StrAppend(&json, ",\"version\":", found.version.value, "}");
+    absl::StrAppend(&json, ",\"version\":", found.version.value);
+    AppendLifetimeFields(json, found.lease, remaining_ms);
+    json += '}';
     if (i > 0 && json.size() + kMaxPageEndBytes > kMaxPageBytes) {
       json.resize(before);
       next = page.keys[i - 1].key;
@@ -163,7 +165,7 @@ void KvApi::HandleReadTransaction(const std::shared_ptr<const KvRequest>& kv_req
     if (readable.code != KvResult::Code::kOk) return to(ToErrorResponse(readable));
     KvStore::Page page = service_.FindKeysOf(kv_request->transaction);
     size_t bytes = 0;
-    for (const auto& [key, found] : page.keys) bytes += key.size() + found.value.size();
+    for (const KvStore::KeyValue& one : page.keys) bytes += one.key.size() + one.found.value.size();
     to.Encode(bytes, [kv_request, keys = std::move(page)] {
       return ToHttpResponse(*kv_request, ExecuteReadOnly(kv_request->transaction, keys));
     });

@@ -31,8 +31,7 @@ std::string PairJson(std::string_view key, const KvResult& result) {
   json += "{\"key\":";
   AppendJsonString(json, key);
   AppendBytesField(json += ',', "value", result.value.view());
-  if (result.lease) absl::StrAppend(&json, ",\"lease\":", result.lease.value);
-  if (result.remaining_ms) absl::StrAppend(&json, ",\"remaining_ms\":", *result.remaining_ms);
+  AppendLifetimeFields(json, result.lease, result.remaining_ms);
   json += "}";
   return json;
 }
@@ -46,13 +45,15 @@ std::string NewValueJson(const KvResult& result) {
 }
 
 // Any client may have written the value, so no browser may run it as a page or a script of this origin.
-HttpResponse RawResponse(std::string_view value, bool as_json) {
+HttpResponse RawResponse(const KvResult& result, bool as_json) {
+  const std::string_view value = result.value.view();
   const char* const type = as_json         ? "application/json; charset=utf-8"
                            : IsUtf8(value) ? "text/plain; charset=utf-8"
                                            : "application/octet-stream";
-  return {.body = std::string(value),
-          .content_type = type,
-          .headers = {{"X-Content-Type-Options", "nosniff"}, {"Content-Security-Policy", "sandbox"}}};
+  HttpHeaders headers = {{"X-Content-Type-Options", "nosniff"}, {"Content-Security-Policy", "sandbox"}};
+  if (result.lease) headers.emplace_back("Raftly-Lease", absl::StrCat(result.lease.value));
+  if (result.remaining_ms) headers.emplace_back("Raftly-Remaining-Ms", absl::StrCat(*result.remaining_ms));
+  return {.body = std::string(value), .content_type = type, .headers = std::move(headers)};
 }
 
 // Builds a response that says: "this write was executed, but its resulting value or transaction results are no longer
@@ -73,7 +74,7 @@ HttpResponse SuccessResponse(const KvRequest& kv_request, const KvResult& result
       return {.body = PairJson(kv_request.key, result)};
     case kRaw:
     case kRawJson:
-      return RawResponse(result.value.view(), kv_request.response_body == kRawJson);
+      return RawResponse(result, kv_request.response_body == kRawJson);
     case kVersion:
       return {.body = absl::StrCat("{\"version\":", result.version.value, "}")};
     case kValue:
@@ -277,6 +278,11 @@ absl::Status AddIdempotencyKey(const HttpRequest& request, Command& command) {
 }
 
 }  // namespace
+
+void AppendLifetimeFields(std::string& json, LeaseId lease, std::optional<uint64_t> remaining_ms) {
+  if (lease) absl::StrAppend(&json, ",\"lease\":", lease.value);
+  if (remaining_ms) absl::StrAppend(&json, ",\"remaining_ms\":", *remaining_ms);
+}
 
 absl::StatusOr<bool> IsStaleRead(const HttpRequest& request) {
   const auto consistency = QueryParameter(request.query(), "consistency");

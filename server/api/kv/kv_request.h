@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "absl/status/status.h"
@@ -41,6 +42,8 @@ absl::StatusOr<bool> IsStaleRead(const HttpRequest& request);
 // The response to an invalid request: 404 for NotFound, 413 for OutOfRange, otherwise 400.
 HttpResponse ToHttpResponse(const absl::Status& error);
 HttpResponse ToHttpResponse(const KvRequest& kv_request, const KvResult& result);
+// Appends those of the fields "lease" and "remaining_ms" that a key has, each after a comma.
+void AppendLifetimeFields(std::string& json, LeaseId lease, std::optional<uint64_t> remaining_ms);
 // The response to GET /api/index.
 HttpResponse RenderIndex(Index index);
 // The response to a request that failed. Requires: `result.code` is not kOk.

@@ -59,7 +59,8 @@ VersionedValue Written(Command& command, Index at, const VersionedValue* current
   return {std::move(value), at, command.lease, expires_ms};
 }
 
-// Executes the steps of one transaction. Later steps see the changes of earlier ones.
+// Executes the steps of one transaction. Later steps see the changes of earlier ones. All versions of Raftly must
+// produce exactly the same JSON, because it is part of the replicated state (docs/formats.md).
 class TransactionRunner {
  public:
   TransactionRunner(Index at, const StoreView& before, Changes& changes)

@@ -28,6 +28,11 @@ bool IsSafeToRepeat(const Command& command) {
          (command.op == Command::Op::kTransaction && IsReadOnly(command.transaction));
 }
 
+std::optional<uint64_t> RemainingMsAt(uint64_t clock_ms, const VersionedValue& found) {
+  if (found.expires_ms == 0) return std::nullopt;
+  return found.expires_ms - std::min(found.expires_ms, clock_ms + kMaxExpiryTickMs);
+}
+
 }  // namespace
 
 // Everything that a snapshot contains.
@@ -346,7 +351,7 @@ std::optional<VersionedValue> KvStore::Find(std::string_view key) const {
 std::optional<uint64_t> KvStore::RemainingMs(const VersionedValue& found) const {
   if (found.expires_ms == 0) return std::nullopt;
   MutexLock lock(mutex_);
-  return found.expires_ms - std::min(found.expires_ms, stats_.clock_ms + kMaxExpiryTickMs);
+  return RemainingMsAt(stats_.clock_ms, found);
 }
 
 std::optional<Bytes> KvStore::Get(std::string_view key) const {
@@ -366,8 +371,9 @@ KvStore::Page KvStore::List(std::string_view prefix, std::string_view after, siz
       page.next = page.keys.back().key;
       break;
     }
-    taken += next->first.size() + next->second.get().value.size();
-    page.keys.push_back({std::string(next->first), next->second.get()});
+    const VersionedValue& found = next->second.get();
+    taken += next->first.size() + found.value.size();
+    page.keys.push_back({std::string(next->first), found, RemainingMsAt(stats_.clock_ms, found)});
   }
   return page;
 }

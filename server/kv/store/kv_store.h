@@ -52,6 +52,7 @@ class KvStore : public RawStateMachine {
   struct KeyValue {
     std::string key;
     VersionedValue found;
+    std::optional<uint64_t> remaining_ms = {};  // see RemainingMs; only List() sets it
   };
   struct Page {
     std::vector<KeyValue> keys;

@@ -152,7 +152,7 @@ std::string OpenApiSpec::CheckResponse(const Operation& operation, const Answer&
   for (const auto& [name, header] : headers.items()) {
     std::string lower = name;
     std::transform(lower.begin(), lower.end(), lower.begin(), [](unsigned char c) { return std::tolower(c); });
-    if (answer.Header(lower).empty()) return "no header " + name;
+    if (header.value("required", true) && answer.Header(lower).empty()) return "no header " + name;
   }
   if (!response.contains("content")) return answer.body.empty() ? "" : "an unexpected body: " + answer.body;
   const std::string type = answer.Header("content-type").substr(0, answer.Header("content-type").find(';'));

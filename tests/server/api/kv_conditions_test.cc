@@ -303,6 +303,25 @@ TEST_F(KvConditions, ReadShowsTheTimeThatAKeyHasLeft) {
   EXPECT_EQ(HandleLocally("GET", "/keys/step").body, R"({"key":"step","value":"1","remaining_ms":6000})");
 }
 
+TEST_F(KvConditions, ListsAndBareReadsShowTheLeaseOrTheRemainingTime) {
+  HandleLocally("POST", "/api/leases", R"({"ttl_ms":9000})");
+  HandleLocally("PUT", "/keys/a?raw&lease=1", "v");
+  HandleLocally("PUT", "/keys/b?raw&ttl_ms=5000", "v");
+  HandleLocally("PUT", "/keys/c?raw", "v");
+  service_.Write({EncodeClock(0, 1000)}, service_.Now() + std::chrono::minutes(1));
+  EXPECT_THAT(HandleLocally("GET", "/keys?values=false").body,
+              HasSubstr(R"([{"key":"a","version":2,"lease":1},{"key":"b","version":3,"remaining_ms":4000},)"
+                        R"({"key":"c","version":4}])"));
+  const auto lifetime = [&](const std::string& target) {
+    HttpHeaders headers = HandleLocally("GET", target).headers;
+    std::erase_if(headers, [](const auto& header) { return !header.first.starts_with("Raftly-"); });
+    return headers;
+  };
+  EXPECT_EQ(lifetime("/keys/a?raw"), (HttpHeaders{{"Raftly-Lease", "1"}}));
+  EXPECT_EQ(lifetime("/keys/b?raw=json&consistency=stale"), (HttpHeaders{{"Raftly-Remaining-Ms", "4000"}}));
+  EXPECT_EQ(lifetime("/keys/c?raw"), HttpHeaders());
+}
+
 TEST_F(KvConditions, StaleReadWithLargeBodyDoesNotAskTheLeader) {
   EXPECT_EQ(Status("GET", "/keys/k?consistency=stale", std::string(100'000, '[')), 404);
   EXPECT_EQ(consensus_.calls(), 0);

@@ -15,9 +15,9 @@
 
 The client works with any of the cluster's nodes. Every write has its own Idempotency-Key, 128 random bits. The cluster
 stores its first response to the key and repeats it. So if a request gets no response, the client sends it again to the
-next node, until the deadline. The cluster remembers each key for at least 60 seconds. The key also contains a recent
-log index, with which the cluster refuses attempts that arrive later. The client takes that index from its previous
-write, or asks for it if it has not written for 10 seconds.
+next node, until the deadline. The cluster remembers each key for at least 60 seconds after the first attempt was sent.
+The key also contains a recent log index, with which the cluster refuses attempts that arrive later. The client takes
+that index from its previous write, or asks for it if it has not written for 10 seconds.
 
 Threads may share a client, and a child process may use its parent's client after a fork. Every error is a
 raftly.Error.
@@ -65,7 +65,7 @@ _LEASE_POLL_INTERVAL = 0.1
 # HTTP statuses that reject only the current attempt of a write. An earlier attempt may still have succeeded.
 _REJECTS_ONLY_THIS_ATTEMPT = (401, 403, 408, 410, 507)
 _INDEX_SEPARATOR = "@index="
-# For how many seconds the index from a response is used for new writes. The cluster accepts it for at least 60 seconds,
+# For how many seconds the index from a response is used for new writes. The cluster accepts it for at least 59 seconds,
 # which leaves time for retries. An older index is safe too, but its refusal would leave the outcome of a retry unknown.
 _INDEX_LIFETIME = 10.0
 
@@ -193,6 +193,9 @@ class VersionedValue(_WithValue):
 
     _data: Optional[bytes]
     version: int  # the log index of the key's last change
+    # Only get sets these two; see KeyValue.
+    lease: int = 0
+    remaining: Optional[float] = None
 
     _WHY_NO_VALUE = "the write was executed, but the cluster no longer stored its result when it was retried"
 
@@ -202,6 +205,10 @@ class KeyValue(_WithValue):
     key: str
     _data: Optional[bytes]
     version: int
+    lease: int = 0  # the lease to which the key is attached; 0: none
+    # If the key has a time to live: for how many seconds it will at least still exist. To keep the deadline, pass this to
+    # put as `ttl`. Less than one second is no valid `ttl`, so treat such a key as expired.
+    remaining: Optional[float] = None
 
     _WHY_NO_VALUE = "the keys were listed with values=False"
 
@@ -285,9 +292,12 @@ class _Response(NamedTuple):
         etag = (self.headers.get("ETag") or "").removeprefix("W/").strip('"')  # proxies that compress add W/
         return int(etag) if etag.isdigit() else 0
 
-    def log_index(self) -> Optional[int]:
-        header = self.headers.get("Raftly-Index") or ""
+    def number(self, name: str) -> Optional[int]:
+        header = self.headers.get(name) or ""
         return int(header) if header.isdigit() else None
+
+    def log_index(self) -> Optional[int]:
+        return self.number("Raftly-Index")
 
     def retry_after(self) -> float:
         header = self.headers.get("Retry-After") or ""
@@ -498,7 +508,8 @@ class Client:
             return None
         if answer.status != 200:
             raise _error_for(answer)
-        return VersionedValue(answer.body, answer.version())
+        return VersionedValue(answer.body, answer.version(), answer.number("Raftly-Lease") or 0,
+                              _seconds(answer.number("Raftly-Remaining-Ms")))
 
     @_raises_only_error()
     def put(self, key: str, value: Union[str, bytes], *, ttl: Optional[float] = None, lease: int = 0,
@@ -544,7 +555,8 @@ class Client:
         target = f"/keys?limit={limit}&prefix={quote(prefix, safe='')}&after={quote(after, safe='')}"
         target += ("" if values else "&values=false") + ("&consistency=stale" if stale else "")
         page = self._json(self._send("GET", target))
-        keys = [KeyValue(found["key"], _data_of(found), found["version"]) for found in page["keys"]]
+        keys = [KeyValue(found["key"], _data_of(found), found["version"], found.get("lease", 0),
+                         _seconds(found.get("remaining_ms"))) for found in page["keys"]]
         return Page(keys, page["next"], page["index"])
 
     def list_all(self, prefix: str = "", values: bool = True) -> Iterator[KeyValue]:
@@ -783,16 +795,31 @@ class Client:
                     released.set()
 
     def _await_turn(self, name: str, lock: HeldLock) -> int:
-        """Returns a log index at which the lock's key was the first in the queue."""
+        """Returns a log index at which the lock's key was the first in the queue. A key with neither a lease nor a time
+        to live does not count: a plain put or an import has left it, and it would never go away."""
+        skipped: Set[Tuple[int, str]] = set()
         while True:
             index, queue = self._read_queue(name)
-            if queue.get(lock.token) != lock.key:
+            if (lock.token, lock.key) not in queue:
                 raise Error(f"{lock.key} was deleted while it waited for the lock")
-            earlier = [version for version in queue if version < lock.token]
+            earlier = [(version, key) for version, key in queue - skipped if version < lock.token]
             if not earlier:
                 return index
-            with contextlib.suppress(Gone):
-                self._await_change(queue[max(earlier)], index, threading.Event())
+            # Read the queue again even if all these keys are skipped, because our own may have gone meanwhile.
+            for version, key in sorted(earlier, reverse=True):
+                if self._has_lifetime(key):
+                    with contextlib.suppress(Gone):
+                        self._await_change(key, index, threading.Event())
+                    break
+                skipped.add((version, key))
+
+    @_raises_only_error()
+    def _has_lifetime(self, key: str) -> bool:
+        """Whether the key exists, and has a lease or a time to live. A wrong "no" would give a lock to two callers. So
+        this reads the key as JSON: older servers show a key's lease neither in lists nor in the headers that get()
+        reads, and a token cannot look up the leases of others."""
+        answer = self._send("GET", _target(key))
+        return answer.status != 404 and not {"lease", "remaining_ms"}.isdisjoint(self._json(answer))
 
     def _watch_lock(self, name: str, lock: HeldLock, index: int, started: threading.Event,
                     released: threading.Event) -> None:
@@ -805,22 +832,22 @@ class Client:
                 started.set()
                 with contextlib.suppress(Error):
                     index, queue = self._read_queue(name)
-                    if queue.get(lock.token) != lock.key:
+                    if (lock.token, lock.key) not in queue:
                         return
                 released.wait(_LOCK_REWATCH_PAUSE)
         finally:
             lock.lease._lost = True
             started.set()
 
-    def _read_queue(self, name: str) -> Tuple[int, Dict[int, str]]:
-        """Returns the log index at which the reading began, and the keys of the holder and the waiters by version."""
+    def _read_queue(self, name: str) -> Tuple[int, Set[Tuple[int, str]]]:
+        """Returns the log index at which the reading began, and the versions and keys of the holder and the waiters."""
         prefix = name + "/"
         pages = [self.list(prefix, limit=1000, values=False)]
         while pages[-1].next is not None:
             pages.append(self.list(prefix, pages[-1].next, limit=1000, values=False))
         # The keys of another lock NAME/part do not wait for this lock.
         queued = (found for page in pages for found in page.keys if "/" not in found.key.removeprefix(prefix))
-        return pages[0].index, {found.version: found.key for found in queued}
+        return pages[0].index, {(found.version, found.key) for found in queued}
 
     @_raises_only_error()
     def _await_change(self, key: str, index: int, stop: threading.Event,
@@ -1071,6 +1098,10 @@ def _data_of(fields: Mapping[str, str]) -> Optional[bytes]:
     if "value_base64" in fields:
         return base64.b64decode(fields["value_base64"], validate=True)
     return fields["value"].encode() if "value" in fields else None
+
+
+def _seconds(ms: Optional[int]) -> Optional[float]:
+    return None if ms is None else ms / 1000
 
 
 def _clamp(timeout: float) -> float:

@@ -110,7 +110,7 @@ class KillMinusNine(unittest.TestCase):
         with Cluster() as cluster, raftly.Client(cluster.addresses, deadline=TIMEOUT) as client:
             self.assertIsNone(client.get("a"))
             first = client.put("a", "\u2603", if_absent=True)
-            self.assertEqual(astuple(client.get("a")), ("\u2603".encode(), first))
+            self.assertEqual(astuple(client.get("a")), ("\u2603".encode(), first, 0, None))
             with self.assertRaises(raftly.Conflict) as raised:
                 client.put("a", "other", if_absent=True)
             self.assertEqual(raised.exception.version, first)
@@ -130,7 +130,7 @@ class KillMinusNine(unittest.TestCase):
             steps = [{"op": "put", "key": "c", "value": "v"}, {"op": "delete", "key": "a"}]
             done = client.transact({"c": 0, "a": page.keys[0].version}, steps)
             self.assertTrue(done.succeeded)
-            self.assertEqual(astuple(client.get("c")), (b"v", done.index))
+            self.assertEqual(astuple(client.get("c")), (b"v", done.index, 0, None))
             not_done = client.transact({"c": second}, steps, [{"op": "get", "key": "c"}])
             self.assertEqual((not_done.succeeded, not_done.results[0].value), (False, "v"))
             watch = client.watch(start=done.index)

@@ -11,6 +11,7 @@ OUTPUTS = {
     "keys.py": r"blue\nred 1\nb'\\x89PNG'\n",
     "leader.py": r"running report\nrunning cleanup\nthere is no leader\n",
     "lock.py": r"invoice 1 for ada, fencing token (\d+)\ninvoice 2 for bob, fencing token \1\n",
+    "session.py": r"tea, milk: expires in (60|5\d) minutes\n",
     "transfer.py": r"moved 70\nthe balance is too low\nada has 30 and bob has 70\n",
     "watch.py": r"job = started\njob = started, finished\n",
 }

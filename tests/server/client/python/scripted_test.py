@@ -68,7 +68,7 @@ class Retry(unittest.TestCase):
     def test_write_is_retried_on_next_node_with_same_key(self):
         with ScriptedServer(raw_response(503)) as first, ScriptedServer(SUM) as second:
             client = raftly.Client([unused_address(), first.address, second.address], deadline=LONG)
-            self.assertEqual(astuple(client.add("k", 7)), (b"7", 9))
+            self.assertEqual(astuple(client.add("k", 7)), (b"7", 9, 0, None))
             self.assertRegex(first.requests[0].key, "^[0-9a-f]{32}@index=5$")
             self.assertEqual(first.requests[0].key, second.requests[0].key)
 
@@ -283,7 +283,7 @@ class Requests(unittest.TestCase):
     def test_lists(self):
         answer = raw_response(200, '{"keys":[{"key":"a","value":"1","version":3},{"key":"b","version":4}],"next":"b","index":9}')
         page, asked = self.asked(answer, lambda client: client.list("p/", after="a b", limit=2))
-        self.assertEqual(astuple(page), ([("a", b"1", 3), ("b", None, 4)], "b", 9))
+        self.assertEqual(astuple(page), ([("a", b"1", 3, 0, None), ("b", None, 4, 0, None)], "b", 9))
         self.assertEqual(asked.line, "GET /keys?limit=2&prefix=p%2F&after=a%20b HTTP/1.1")
 
     def test_transactions(self):

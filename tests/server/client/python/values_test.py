@@ -1,9 +1,7 @@
 """Tests the values and the results of the Python client with a real node."""
 
-import json
 import tempfile
 import unittest
-import urllib.request
 
 from support import TIMEOUT, eventually, main, program, single_node
 
@@ -72,8 +70,7 @@ class Values(NodeTest):
 
 class TimeToLive(NodeTest):
     def remaining_minutes(self, key):
-        with urllib.request.urlopen(f"http://{self.address}/keys/{key}", timeout=TIMEOUT) as response:
-            return json.load(response).get("remaining_ms", 0) / 60_000
+        return self.client.get(key).remaining / 60
 
     def test_ttl_is_in_seconds_and_that_of_a_step_in_milliseconds(self):
         self.client.put("put", BINARY, ttl=3600)
@@ -81,6 +78,16 @@ class TimeToLive(NodeTest):
         self.client.transact({}, [{"op": "put", "key": "step", "value": BINARY, "ttl_ms": 3_600_000}])
         for key in ("put", "add", "step"):
             self.assertAlmostEqual(self.remaining_minutes(key), 60, delta=5)
+
+    def test_get_and_list_return_the_lease_or_the_remaining_time(self):
+        lease = self.client.grant_lease(3600)
+        for name, options in (("expires", {"ttl": 3600}), ("leased", {"lease": lease}), ("stays", {})):
+            self.client.put(f"lifetime/{name}", "v", **options)
+        listed = self.client.list("lifetime/", values=False).keys
+        for expires, leased, stays in (listed, [self.client.get(one.key) for one in listed]):
+            self.assertAlmostEqual(expires.remaining, 3600, delta=300)
+            self.assertEqual((expires.lease, leased.lease, stays.lease), (0, lease, 0))
+            self.assertEqual((leased.remaining, stays.remaining), (None, None))
 
     def test_key_expires(self):
         self.client.put(self.key, "v", ttl=1)
