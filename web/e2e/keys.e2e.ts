@@ -282,6 +282,7 @@ describe("a write", () => {
     await cluster.send("PUT", pathOf("k"), { value: "old", ttl_ms: 3_600_000 });
     await open();
     await toggle("k");
+    await expect.poll(() => row("k").textContent()).toMatch(/expires in (1 h|5\d min)/);
     await press("Edit", row("k"));
     await expect.poll(() => row("k").textContent()).toContain("This key expires");
     await row("k").getByRole("textbox").fill("new");

@@ -4,6 +4,7 @@ import { Button } from "@/components/Button";
 import { BinaryValue } from "@/features/kv/BinaryValue";
 import { ConflictBox } from "@/features/kv/ConflictBox";
 import { byteLength } from "@/features/kv/key";
+import { KeyLifetime } from "@/features/kv/KeyLifetime";
 import type { Row } from "@/features/kv/keyList";
 import type { RowActions } from "@/features/kv/rowActions";
 import { useWrite } from "@/features/kv/useWrite";
@@ -54,6 +55,7 @@ export function KeyDetails({
       <p className="text-xs text-muted">
         Version {version} (log index of the latest change) ·{" "}
         {value_base64 ? "only text can be edited here" : value === "" ? "empty value" : formatBytes(byteLength(value))}
+        <KeyLifetime name={key} version={version} />
       </p>
       <div className="flex flex-wrap items-center gap-2">
         {!value_base64 && (

@@ -140,6 +140,19 @@ it("leaves an edited key attached to its lease", async () => {
   await waitFor(() => expect(server.entries.get("lock")).toMatchObject({ value: "new", lease: 7 }));
 });
 
+it("shows a key's remaining time or its lease in its details", async () => {
+  server.entries.get("b")!.remaining_ms = 2.5 * 3_600_000 - 1000;
+  server.put("lock", "holder");
+  server.entries.get("lock")!.lease = 7;
+  await show();
+  open("b");
+  await screen.findByText(/expires in 2 h 29 min/);
+  open("lock");
+  await screen.findByText(/deleted when lease 7 ends/);
+  act(() => void server.put("lock", "permanent"));
+  await waitFor(() => expect(screen.queryByText(/deleted when/)).toBeNull());
+});
+
 it("warns that an expired key becomes permanent if it is created again", async () => {
   server.entries.get("b")!.remaining_ms = 500;
   await show();

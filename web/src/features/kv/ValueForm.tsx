@@ -6,7 +6,7 @@ import { ConflictBox } from "@/features/kv/ConflictBox";
 import { EscapesChoice } from "@/features/kv/EscapesChoice";
 import type { RowActions } from "@/features/kv/rowActions";
 import { useEscapes } from "@/features/kv/useEscapes";
-import { useExpires } from "@/features/kv/useExpires";
+import { useLifetime } from "@/features/kv/useLifetime";
 import { useWrite } from "@/features/kv/useWrite";
 
 interface ValueFormProps {
@@ -21,7 +21,7 @@ export function ValueForm({ base, latestVersion, actions }: ValueFormProps) {
   const writing = useWrite(actions.applyLocalChange);
   const { texts, plain, setText, choice } = useEscapes({ value: base.value ?? "" });
   const value = plain("value");
-  const expires = useExpires(base.key, latestVersion);
+  const expires = useLifetime(base.key, latestVersion).expiresAt !== undefined;
   const gone = latestVersion === 0;
   const newer = gone
     ? !expires && "Another client has deleted this key."
