@@ -4,7 +4,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <array>
+#include <bit>
 #include <nlohmann/json.hpp>
 #include <random>
 
@@ -283,6 +285,50 @@ TEST(Utf8, AcceptsExactlyTheSequencesThatRfc3629Allows) {
     EXPECT_FALSE(IsUtf8(bad)) << bad;
   }
   EXPECT_TRUE(IsUtf8(std::string("\0", 1)));
+}
+
+// An independent validator, which computes each code point instead of comparing bytes with ranges.
+bool DecodesAsUtf8(std::string_view text) {
+  constexpr std::array<uint32_t, 5> kSmallest = {0, 0, 0x80, 0x800, 0x10000};  // by the number of bytes
+  while (!text.empty()) {
+    const auto first = static_cast<uint8_t>(text[0]);
+    const auto ones = static_cast<size_t>(std::countl_one(first));
+    const size_t length = std::max<size_t>(ones, 1);
+    if (ones == 1 || ones > 4 || text.size() < length) return false;
+    uint32_t code = first & (0x7FU >> ones);
+    for (const char next : text.substr(1, length - 1)) {
+      if (static_cast<uint8_t>(next) >> 6 != 2) return false;
+      code = code << 6 | (next & 0x3F);
+    }
+    if (code < kSmallest[length] || code > 0x10FFFF || code >> 11 == 0xD800 >> 11) return false;
+    text.remove_prefix(length);
+  }
+  return true;
+}
+
+// IsUtf8 decides which commands are valid, so all nodes must agree on it. It checks 16 bytes at a time.
+TEST(Utf8, AgreesWithAnIndependentValidatorAtEveryPositionInABlock) {
+  const std::string edges("\0\x7F\x80\x8F\x90\x9F\xA0\xBF\xC0\xC1\xC2\xDF\xE0\xE1\xED\xEF\xF0\xF1\xF4\xF5\xFF", 21);
+  std::mt19937 random(1);
+  const auto text_of = [&](size_t bytes) {
+    std::string text;
+    const bool is_ascii = random() % 2 == 0;
+    while (text.size() < bytes) text += is_ascii || bytes - text.size() < 2 ? "a" : "\xD0\xB6";
+    return text;
+  };
+  for (size_t number = 0; number < 21 * 21 * 21 * 21; ++number) {
+    const std::string four = {edges[number % 21], edges[number / 21 % 21], edges[number / 441 % 21],
+                              edges[number / 9261]};
+    // Only a sequence that is valid, or nearly so, is worth trying everywhere.
+    const bool everywhere = DecodesAsUtf8(four) || DecodesAsUtf8(four.substr(0, 3) + "\x80");
+    for (size_t before = everywhere ? 0 : random() % 50; before < 50; before += everywhere ? 1 : 50) {
+      const std::string text = text_of(before) + four + text_of(random() % 20);
+      for (const size_t size : {before + 1, before + 2, before + 3, before + 4, text.size()}) {
+        const std::string_view part(text.data(), size);
+        ASSERT_EQ(IsUtf8(part), DecodesAsUtf8(part)) << ::testing::PrintToString(part);
+      }
+    }
+  }
 }
 
 }  // namespace
