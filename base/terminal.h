@@ -5,11 +5,14 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <cstdio>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 
@@ -34,13 +37,29 @@ inline std::string Wrapped(const std::string& prefix, const std::string& text, s
   return wrapped + "\n";
 }
 
-// Prints messages that scripts may read too, such as errors. Long lines are broken only if `out` is a terminal, so that
-// a search in a file or a pipe finds the whole message on one line.
+// Keeps text from other sources, such as a key, from controlling the terminal. The escapes are valid in JSON too.
+inline std::string WithoutControlCharacters(std::string_view utf8) {
+  std::string text;
+  for (size_t i = 0; i < utf8.size(); ++i) {
+    const auto byte = [&] { return static_cast<uint8_t>(utf8[i]); };
+    const bool is_c1 = byte() == 0xC2 && i + 1 < utf8.size() && static_cast<uint8_t>(utf8[i + 1]) < 0xA0;
+    if (is_c1) ++i;
+    if (is_c1 || (absl::ascii_iscntrl(byte()) && byte() != '\n' && byte() != '\t')) {
+      absl::StrAppend(&text, "\\u", absl::Hex(byte(), absl::kZeroPad4));
+    } else {
+      text += utf8[i];
+    }
+  }
+  return text;
+}
+
+// Prints messages that scripts may read too, such as errors, and escapes their control characters. Long lines are
+// broken only if `out` is a terminal, so that a search in a file or a pipe finds the whole message on one line.
 inline void PrintMessages(std::FILE* out, const std::string& text) {
   const bool is_terminal = isatty(fileno(out)) != 0;
   for (size_t begin = 0, end = 0; begin < text.size(); begin = end) {
     end = std::min(text.find('\n', begin), text.size() - 1) + 1;
-    std::string line = text.substr(begin, end - begin);
+    std::string line = WithoutControlCharacters(text.substr(begin, end - begin));
     if (is_terminal && line.size() > kTerminalWidth + 1) {
       // In a row of a table, the text continues in its own column.
       const size_t column = line.find_first_not_of(' ', line.find("  "));

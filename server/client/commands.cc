@@ -79,22 +79,6 @@ std::string ToText(const client::KeyValue& found) {
   return line;
 }
 
-// Keeps the keys and values of other clients from controlling the terminal. The escapes are valid in JSON too.
-std::string WithoutControlCharacters(std::string_view utf8) {
-  std::string text;
-  for (size_t i = 0; i < utf8.size(); ++i) {
-    const auto byte = [&] { return static_cast<uint8_t>(utf8[i]); };
-    const bool is_c1 = byte() == 0xC2 && i + 1 < utf8.size() && static_cast<uint8_t>(utf8[i + 1]) < 0xA0;
-    if (is_c1) ++i;
-    if (is_c1 || (absl::ascii_iscntrl(byte()) && byte() != '\n' && byte() != '\t')) {
-      absl::StrAppend(&text, "\\u", absl::Hex(byte(), absl::kZeroPad4));
-    } else {
-      text += utf8[i];
-    }
-  }
-  return text;
-}
-
 absl::StatusOr<std::string> Fields(const std::string& body) {
   JsonDocument document(body);
   std::string out;
@@ -498,7 +482,7 @@ class Runner {
       if (!remedy_.empty()) json["command"] = remedy_;
       if (version) json["version"] = *version;
       if (code == ExitCode::kUnknown && !key.empty()) json["idempotency_key"] = key;
-      std::fprintf(err_, "%s\n", Dump(json).c_str());
+      std::fprintf(err_, "%s\n", WithoutControlCharacters(Dump(json)).c_str());
       return code;
     }
     if (version && *version > 0) absl::StrAppend(&message, " (the key's version is ", *version, ")");
@@ -513,7 +497,7 @@ class Runner {
       absl::StrAppend(&message, " (the outcome is unknown; check it with \"", check, "\")");
     }
     PrintMessages(err_, "raftly-client: " + message + "\n");
-    if (!remedy_.empty()) std::fprintf(err_, "  %s\n", remedy_.c_str());
+    if (!remedy_.empty()) std::fprintf(err_, "  %s\n", WithoutControlCharacters(remedy_).c_str());
     return code;
   }
 

@@ -546,6 +546,14 @@ class ImportTest(CommandTest):
                             self.name], stdout=output, check=True)
             self.assertEqual(os.read(terminal, 1000).decode().strip(), self.name + r"/\u001b = a\u001b[2J\u009bé" + "\tb")
 
+    def test_errors_and_hints_contain_no_control_characters(self):
+        key = self.name + "/\x1b[2J\x9b"
+        for command in (["get", key], ["get", key, "-json"], ["add", "k", key]):
+            self.assertIn(r"/\u001b[2J\u009b", self.finish(self.start(*command))[1])
+        for name in (key, key + "2"):
+            self.client.put(name, "")
+        self.assertIn(rf"-after '{self.name}/\u001b[2J\u009b'", self.finish(self.start("list", self.name, "-limit", "1"))[1])
+
     def test_keys_of_put_and_add_expire(self):
         for command in (["put", self.name + "/put", "v"], ["add", self.name + "/add"]):
             self.assertEqual(self.finish(self.start(*command, "-ttl", "1"))[0], 0)
