@@ -228,12 +228,22 @@ void Nemesis::Inject(Fault fault) {
   }
 }
 
-// Restarts a node as in a rolling upgrade: only while all others are healthy.
+// Restarts a node as in a rolling upgrade, or two at about the same time as when a zone is shut down. Begins only while
+// all nodes are healthy.
 void Nemesis::StopCleanly(int node) {
   for (int other = 0; other < cluster_.size(); ++other) {
     if (cluster_.is_deployed(other) && (!cluster_.IsHealthy(other) || !cluster_.status(other).ready)) return;
   }
-  cluster_.Stop(node, [this, node] { Restart(node, stopped_ ? Duration(0) : RandomFaultDuration()); });
+  const int second = random().Chance(700) ? AnyNode() : node;
+  for (const int one : std::set{node, second}) {
+    const Duration longest_drain = random().Chance(100) ? 5s : 100ms;
+    const Duration drain = random().Chance(300) ? Duration(0) : random().Between(Duration(0), longest_drain);
+    Later(random().Between(Duration(0), 3 * settings_.links.latency_high), [this, one, drain] {
+      if (!cluster_.up(one)) return;
+      cluster_.Stop(
+          one, [this, one] { Restart(one, stopped_ ? Duration(0) : RandomFaultDuration()); }, drain);
+    });
+  }
 }
 
 int Nemesis::AnyNode() {

@@ -187,6 +187,10 @@ void ChooseTransfers(Settings& settings, Random random) {
   if (random.Chance(400)) settings.faults.push_back(Fault::kTransferLeadership);
 }
 
+void ChooseCleanStops(Settings& settings, Random random) {
+  if (random.Chance(250)) settings.faults.push_back(Fault::kCleanStop);
+}
+
 void ChooseScrubbing(Settings& settings, Random random) {
   if (!random.Chance(250)) return;
   settings.scrub_interval = random.Between(500ms, 3s) + 10 * settings.disks.sync_high;
@@ -325,6 +329,7 @@ Settings SettingsOf(uint64_t seed, MembershipChangeMode changing, BandwidthMode 
   if (!small) ChooseCopies(settings, Random(Mix64(seed ^ 0xc091e5)));
   if (!small) ChooseBackups(settings, Random(Mix64(seed ^ 0xbac4c9)));
   ChooseTransfers(settings, Random(Mix64(seed ^ 0x4a4d0e)));
+  if (!small) ChooseCleanStops(settings, Random(Mix64(seed ^ 0x570b5)));
   ChooseScrubbing(settings, Random(Mix64(seed ^ 0x5c2bb)));
   ChooseMembers(settings, Random(Mix64(seed ^ 0x3e3be25)), changing);
   SpareSmallClusters(settings, Random(Mix64(seed ^ 0x5ba2e)));

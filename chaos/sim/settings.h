@@ -67,7 +67,7 @@ enum class Fault {
   kMemoryFlip,
   kLatentDamage,  // a file is damaged while the node keeps running
   kCutDataChannel,
-  kCleanStop,  // no seed chooses it; nodes also stop cleanly before some damage
+  kCleanStop,  // of one node, or of two together
 };
 inline constexpr int kFaultKinds = static_cast<int>(Fault::kCleanStop) + 1;
 std::string ToString(Fault fault);

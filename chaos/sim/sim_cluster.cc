@@ -183,7 +183,7 @@ void SimCluster::Crash(int node, SimDisk::Crash crash) {
   EndRun(node, crash);
 }
 
-void SimCluster::Stop(int node, std::function<void()> stopped) {
+void SimCluster::Stop(int node, std::function<void()> stopped, Duration drain) {
   NodeRun& run = *machines_[node]->run;
   LogTrace(absl::StrCat(ids_[node], " shuts down"));
   run.stopping = true;
@@ -198,8 +198,8 @@ void SimCluster::Stop(int node, std::function<void()> stopped) {
   };
   // A leadership transfer interrupts commits.
   if (node == leader()) Disturb(node);
-  PrepareToStop(*run.node, run.loop, [this, &run, on_stopped](const absl::Status&) {
-    scheduler_.At(scheduler_.now(), kEnvironment, [&run, on_stopped] {
+  PrepareToStop(*run.node, run.loop, [this, &run, on_stopped, drain](const absl::Status&) {
+    scheduler_.At(scheduler_.now() + drain, kEnvironment, [&run, on_stopped] {
       if (run.alive) run.node->Stop(on_stopped);
     });
   });

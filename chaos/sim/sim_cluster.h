@@ -75,8 +75,9 @@ class SimCluster {
   // Like Start, but the power fails if the start needs more than `syncs` syncs.
   void StartWithFailingPower(int node, uint64_t syncs);
   void Crash(int node, SimDisk::Crash crash);
-  // Shuts a running node down properly. `stopped` runs once it is down, unless it crashes first.
-  void Stop(int node, std::function<void()> stopped);
+  // Shuts a running node down properly. `stopped` runs once it is down, unless it crashes first. After it has
+  // prepared for the stop, the node keeps running for `drain`, as a real one does while it finishes its own work.
+  void Stop(int node, std::function<void()> stopped, Duration drain = {});
   // ---- Membership
 
   // Starts an unused node with an empty data directory. The node then waits for a leader to add it to the cluster.

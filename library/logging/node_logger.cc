@@ -479,6 +479,8 @@ void NodeLogger::LogEvent(const LeadershipTransferEvent& event) {
       return log_.Warn("leadership transfer timed out", fields);
     case Phase::kRejected:
       return log_.Warn("leadership transfer rejected by the target", fields);
+    case Phase::kUnreachable:
+      return log_.Warn("leadership transfer cannot reach the target", fields);
     case Phase::kLeft:
       return log_.Warn("leadership transfer cancelled: the target was removed from the cluster", fields);
   }

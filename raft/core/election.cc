@@ -117,6 +117,7 @@ void RaftCore::HandleVoteReply(const PendingCall& call, const VoteReply& reply) 
 }
 
 void RaftCore::CountPreVote(const NodeId& voter) {
+  if (now_ < no_election_until_) return;
   candidacy_.pre_votes.insert(voter);
   if (HasQuorum(configuration(), [&](const NodeId& node) { return candidacy_.pre_votes.contains(node); })) {
     StartElection(RoleReason::kPreVoteWon);

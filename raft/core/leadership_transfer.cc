@@ -14,7 +14,10 @@ namespace raftly {
 
 void RaftCore::On(const TransferRequested& input) {
   const auto reject = [&](RejectReason why) { out_.outcomes.push_back(Rejected{input.id, why, leader_}); };
-  if (role_ != Role::kLeader) return reject(RejectReason::kNotLeader);
+  // A stopping node that has just campaigned must stay until it knows who can take over, so its caller should try
+  // again.
+  const bool too_early = stopping_ && (role_ == Role::kCandidate ? !calls_.empty() : commit_ < leadership_.first_index);
+  if (role_ != Role::kLeader) return reject(too_early ? RejectReason::kTransferFailed : RejectReason::kNotLeader);
   if (input.to == config_.self && !leadership_transfer_) {
     out_.outcomes.push_back(LeadershipTransferred{input.id, config_.self});
     return;
@@ -22,13 +25,24 @@ void RaftCore::On(const TransferRequested& input) {
   if (leadership_transfer_) {
     if (!input.to.empty() && input.to != leadership_transfer_->to)
       return reject(RejectReason::kOtherTransferInProgress);
-    return leadership_transfer_->ids.push_back(input.id);
+  } else {
+    if (!input.to.empty() && !configuration().voters.contains(input.to)) return reject(RejectReason::kNotAVoter);
+    const NodeId to = ChooseTransferTarget(input.to);
+    if (to.empty()) return reject(too_early ? RejectReason::kTransferFailed : RejectReason::kNoTransferTarget);
+    BeginLeadershipTransfer(to, input.why);
   }
-  if (!input.to.empty() && !configuration().voters.contains(input.to)) return reject(RejectReason::kNotAVoter);
-  const NodeId to = ChooseTransferTarget(input.to);
-  if (to.empty()) return reject(RejectReason::kNoTransferTarget);
-  BeginLeadershipTransfer(to, input.why);
   leadership_transfer_->ids.push_back(input.id);
+  if (!input.to.empty()) leadership_transfer_->target_is_named = true;
+}
+
+void RaftCore::On(const StopBegun& input) {
+  if (!std::exchange(stopping_, true)) no_election_until_ = now_ + input.no_election_for;
+}
+
+// Covers the leader that begins to stop, and the stopping node that wins an election. It tries each voter once.
+void RaftCore::TransferIfStopping() {
+  if (!stopping_ || leadership_transfer_) return;
+  if (const NodeId to = ChooseTransferTarget({}); !to.empty()) BeginLeadershipTransfer(to);
 }
 
 // Chooses the voter that should become leader, or returns an empty id if none qualifies. Prefers voters whose last
@@ -41,7 +55,7 @@ NodeId RaftCore::ChooseTransferTarget(const NodeId& requested) const {
   NodeId best;
   const Progress* best_progress = nullptr;
   for (const auto& [peer, progress] : progress_) {
-    if (!requested.empty() && peer != requested) continue;
+    if (requested.empty() ? leadership_.failed_targets.contains(peer) : peer != requested) continue;
     if (!configuration().voters.contains(peer) || progress.space() > space_) continue;
     // Clients cannot write during a transfer, so do not begin one that would time out.
     if (!progress.IsReachable(now_) || !progress.CanCatchUpWithin(now_, config_.timings.election_timeout, log()))
@@ -110,7 +124,23 @@ void RaftCore::HandleTimeoutNowReply(CallId id, const TimeoutNowReply& reply) {
   if (role_ != Role::kLeader || !leadership_transfer_ || leadership_transfer_->timeout_now_call != id ||
       reply.campaigns)
     return;
-  AbortLeadershipTransfer(LeadershipTransferEvent::Phase::kRejected);
+  TryAnotherTarget(LeadershipTransferEvent::Phase::kRejected);
+}
+
+// The target may be stopping, as when a whole zone is shut down. Proposals keep waiting, and the deadline stays.
+void RaftCore::TryAnotherTarget(LeadershipTransferEvent::Phase why) {
+  using Phase = LeadershipTransferEvent::Phase;
+  LeadershipTransfer& transfer = *leadership_transfer_;
+  leadership_.failed_targets.insert(transfer.to);
+  const NodeId next = transfer.target_is_named ? NodeId() : ChooseTransferTarget({});
+  if (next.empty()) {
+    // An unreachable target may still take over. Only a stopping leader has no time to wait for that.
+    if (why == Phase::kRejected || stopping_) AbortLeadershipTransfer(why);
+    return;
+  }
+  out_.events.push_back(LeadershipTransferEvent{std::exchange(transfer.to, next), term(), why});
+  out_.events.push_back(LeadershipTransferEvent{next, term(), Phase::kBegun, transfer.step_down_reason});
+  transfer.timeout_now_call = {};
 }
 
 // Ends our leadership transfer once a new term has begun, and reports the outcome. If we were elected again, the
@@ -127,6 +157,8 @@ void RaftCore::FinishLeadershipTransfer() {
 void RaftCore::AbortLeadershipTransfer(LeadershipTransferEvent::Phase why) {
   const LeadershipTransfer aborted = *std::exchange(leadership_transfer_, std::nullopt);
   out_.events.push_back(LeadershipTransferEvent{aborted.to, term(), why});
+  leadership_.failed_targets.insert(aborted.to);
+  if (!stopping_) leadership_.failed_targets.clear();
   for (const RequestId id : aborted.ids) out_.outcomes.push_back(Rejected{id, RejectReason::kTransferFailed, leader_});
   if (role_ == Role::kLeader && term() == aborted.term && aborted.step_down_reason) {
     BecomeFollower(term(), *aborted.step_down_reason);
@@ -141,7 +173,7 @@ void RaftCore::HandleTimeoutNow(CallId call, const TimeoutNowRequest& request) {
   const bool from_current_leader =
       request.term == term() && last_leader_term_ == term() && last_leader_ == request.leader;
   const bool campaigns = from_current_leader && (role_ == Role::kFollower || role_ == Role::kPreCandidate) &&
-                         MayCampaign() && space_ != DiskSpace::kNone && now_ < DiskDeadline();
+                         MayCampaign() && !stopping_ && space_ != DiskSpace::kNone && now_ < DiskDeadline();
   SendWhenDurable(Answer{call, TimeoutNowReply{term(), campaigns}});
   if (campaigns) StartElection(RoleReason::kLeadershipTransfer);
 }

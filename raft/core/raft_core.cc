@@ -70,6 +70,7 @@ Output RaftCore::TakeOutput(bool deliver) {
     StartReadRound();
     Replicate();
     SendCommitToReaders();
+    TransferIfStopping();
     SendTimeoutNow();
   } else {
     SendReadIndex();
@@ -93,7 +94,7 @@ void RaftCore::Deliver() {
 Time RaftCore::next_deadline() const {
   const Time transfer = leadership_transfer_ ? leadership_transfer_->deadline : kNever;
   if (role_ != Role::kLeader) {
-    const Time election = !leader_.empty() || MayCampaign() || MayHaveBeenRemoved() ? election_deadline_ : kNever;
+    const Time election = !leader_.empty() || MayCampaign() || MayHaveBeenRemoved() ? ElectionDeadline() : kNever;
     return std::min({election, ReadIndexRetryDeadline(), transfer});
   }
   Time deadline = std::min({leadership_.heartbeat_deadline, leadership_.send_deadline, transfer});
@@ -109,7 +110,7 @@ void RaftCore::On(const TimePassed&) {
   if (leadership_transfer_ && now_ >= leadership_transfer_->deadline)
     AbortLeadershipTransfer(LeadershipTransferEvent::Phase::kLate);
   if (role_ != Role::kLeader) {
-    if (now_ < election_deadline_) return;
+    if (now_ < ElectionDeadline()) return;
     if (MayCampaign()) return OnElectionTimeout();
     // The election timeout has expired, but we may not start an election. Forget the silent leader, so that we stop
     // redirecting clients to it.
@@ -194,6 +195,11 @@ void RaftCore::HandleFailedCall(const PendingCall& call, bool rejected) {
   if (call.kind == CallKind::kReadIndex) HandleReadIndexReply(call.id, {});
   if (call.kind == CallKind::kAppend || call.kind == CallKind::kChunk)
     progress_.at(call.peer).Lost(now_, call, rejected, log());
+  // Once the target was told to campaign, only that call matters.
+  if (role_ == Role::kLeader && leadership_transfer_ && leadership_transfer_->to == call.peer &&
+      (!leadership_transfer_->timeout_now_call || leadership_transfer_->timeout_now_call == call.id)) {
+    TryAnotherTarget(LeadershipTransferEvent::Phase::kUnreachable);
+  }
 }
 
 void RaftCore::On(const WriteDone& input) {

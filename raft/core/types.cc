@@ -69,6 +69,8 @@ std::string_view ToString(LeadershipTransferEvent::Phase what) {
       return "leadership transfer timed out, target";
     case LeadershipTransferEvent::Phase::kRejected:
       return "leadership transfer rejected by";
+    case LeadershipTransferEvent::Phase::kUnreachable:
+      return "leadership transfer failed, cannot reach";
     case LeadershipTransferEvent::Phase::kLeft:
       return "leadership transfer failed, no longer a member:";
   }

@@ -19,26 +19,30 @@ void AwaitForwarded(RaftNode& node, EventLoop& loop, Time deadline, Task done) {
   });
 }
 
-// Tries again if the target does not take over, because it may be stopping too. `done` runs on `loop`.
+// Waits until the node no longer leads or campaigns, or until no voter is left that could take over. A follower asks
+// too, because a leader's request to take over may be ahead in its queue. `done` runs on `loop`.
 void Transfer(RaftNode& node, EventLoop& loop, Time deadline, absl::AnyInvocable<void(absl::Status)> done) {
-  const NodeStatus status = node.status();
-  if (status.role != Role::kLeader || status.members->configuration.voters == std::set{status.id})
-    return done(absl::OkStatus());
-  node.TransferLeadership(
-      {}, deadline, [&node, &loop, deadline, done = std::move(done)](const absl::StatusOr<NodeId>& leader) mutable {
-        loop.Post([&node, &loop, deadline, error = leader.status(), done = std::move(done)]() mutable {
-          if (error == TransferFailedError() && loop.Now() < deadline)
-            return Transfer(node, loop, deadline, std::move(done));
-          // FailedPrecondition means that the node has lost its leadership meanwhile.
-          done(absl::IsFailedPrecondition(error) ? absl::OkStatus() : error);
-        });
-      });
+  auto on_result = [&node, &loop, deadline, done = std::move(done)](const absl::StatusOr<NodeId>& leader) mutable {
+    const bool again = leader.status() == TransferFailedError() && loop.Now() < deadline;
+    loop.PostAt(loop.Now() + (again ? kStopPollInterval : Duration(0)),
+                [&node, &loop, deadline, again, error = leader.status(), done = std::move(done)]() mutable {
+                  if (again) return Transfer(node, loop, deadline, std::move(done));
+                  const NodeStatus status = node.status();
+                  const bool has_failed =
+                      status.role == Role::kLeader && status.members->configuration.voters != std::set{status.id};
+                  done(has_failed ? error : absl::OkStatus());
+                });
+  };
+  node.TransferLeadership({}, deadline, std::move(on_result));
 }
 
 }  // namespace
 
 void PrepareToStop(RaftNode& node, EventLoop& loop, absl::AnyInvocable<void(absl::Status)> done) {
   loop.Post([&node, &loop, now = loop.Now(), done = std::move(done)]() mutable {
+    // A node that is repairing its data answers no request, and does not lead.
+    if (node.status().repairing) return done(absl::OkStatus());
+    node.BeginStop(/*no_election_for=*/kGracefulStopTimeout);
     Transfer(node, loop, now + kStopTransferTimeout,
              [&node, &loop, now, done = std::move(done)](const absl::Status& error) mutable {
                AwaitForwarded(node, loop, now + kGracefulStopTimeout,

@@ -133,6 +133,8 @@ class RaftNode {
   // Changes this node's election timeout and heartbeat interval until it restarts. Requires: 0 < heartbeat <
   // election_timeout.
   void SetTimings(Timings timings);
+  // Keeps this node from becoming or staying the leader; see StopBegun. PrepareToStop calls it.
+  void BeginStop(Duration no_election_for);
 
   // Returns the error with which this node refuses all clients for now, or OK. Faster than status().
   absl::Status CheckServesClients() const;

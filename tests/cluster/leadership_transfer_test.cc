@@ -114,5 +114,45 @@ TEST_F(TransferLeadership, StoppingLeaderTransfersLeadershipWithoutFailedWrites)
   }
 }
 
+TEST(StopOfAZone, LeaderAndFollowerOfFiveStopTogetherWithoutFailedWrites) {
+  TestCluster cluster(5);
+  cluster.StartAll();
+  for (int round = 0; round < 4; ++round) {
+    ASSERT_TRUE(cluster.WaitForLeader() && cluster.WaitForMembers());
+    ASSERT_EQ(cluster.Ask(1, "POST", "/api/cluster/config", R"({"election_timeout_ms":2000})").status, 200);
+    ASSERT_TRUE(cluster.WaitForLeader() && cluster.WaitForAgreement());
+    // Of equally good targets, a leader prefers the first.
+    const int leader = *cluster.Leader(), follower = leader == 1 ? 2 : 1;
+    std::atomic<int> written{0};
+    {
+      std::vector<std::jthread> clients;
+      for (int node = 1; node <= 5; ++node) {
+        if (node == leader || node == follower) continue;
+        clients.emplace_back([&, node](const std::stop_token& done) {
+          for (; !done.stop_requested(); ++written) EXPECT_EQ(cluster.Put(node, "k", "v").status, 200);
+        });
+      }
+      EXPECT_TRUE(Eventually([&] { return written > 20; }));
+      for (const int node : {follower, leader}) cluster.Signal(node, SIGTERM);
+      for (const int node : {follower, leader}) EXPECT_EQ(cluster.process(node).WaitForExit(kTimeout), 0);
+      const int before = written;
+      EXPECT_TRUE(Eventually([&] { return written > before + 20; }));
+    }
+    for (const int node : {follower, leader}) cluster.Start(node);
+  }
+}
+
+TEST(StopOfAZone, LeaderOfTwoStillTransfersLeadership) {
+  TestCluster cluster(2);
+  cluster.StartAll();
+  ASSERT_TRUE(cluster.WaitForLeader() && cluster.WaitForMembers());
+  ASSERT_EQ(cluster.Ask(1, "POST", "/api/cluster/config", R"({"election_timeout_ms":2000})").status, 200);
+  ASSERT_TRUE(cluster.WaitForLeader() && cluster.WaitForAgreement());
+  const int leader = *cluster.Leader();
+  EXPECT_EQ(cluster.Terminate(leader), 0);
+  EXPECT_EQ(cluster.ErrorOutput(leader).find("before the shutdown failed"), std::string::npos);
+  EXPECT_NE(cluster.ErrorOutput(leader).find("reason=\"leadership transfer\""), std::string::npos);
+}
+
 }  // namespace
 }  // namespace raftly::test

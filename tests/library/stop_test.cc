@@ -1,5 +1,8 @@
 // Nodes stop, and leaders change, while clients propose.
+#include <gmock/gmock.h>
+
 #include <atomic>
+#include <future>
 #include <thread>
 
 #include "tests/library/cluster.h"
@@ -78,6 +81,32 @@ TEST_F(Stopping, OnlyInTermKeepsPipelinedProposalsInOrderAcrossATransfer) {
   }
   EXPECT_GE(executed, 200u);
   EXPECT_EQ(Text("a"), written_) << "the executed proposals are not the first ones, in their order";
+}
+
+class SlowStop : public Cluster {};
+
+// "a" alone has the last write, and its stop waits for on_leading. Without "a", the only other node could never win.
+TEST_F(SlowStop, NodeThatAloneCanWinAnElectionDoesSoAndPassesLeadershipOn) {
+  std::promise<void> release;
+  std::atomic<bool> is_leading = false;
+  StartCluster({"a", "b", "c"});
+  options("a").on_leading = [&, released = release.get_future().share()](Node&, Term, const std::stop_token&) {
+    is_leading = true;
+    released.wait();
+  };
+  Start("a");
+  OnLeader([](Node& leader) { return leader.TransferLeadership("a").status(); });
+  EXPECT_TRUE(Eventually([&] { return is_leading.load(); }));
+  Stop("c");
+  OnLeader([](Node& leader) { return leader.Propose("x").status(); });
+  Stop("b");
+  EXPECT_TRUE(Eventually([&] { return node("a").status().role != Role::kLeader; }));
+
+  const std::jthread stopper([&] { Stop("a"); });
+  Start("c");
+  EXPECT_TRUE(Eventually([&] { return node("c").status().role == Role::kLeader; }));
+  EXPECT_THAT(Text("c"), ::testing::HasSubstr("x"));
+  release.set_value();
 }
 
 }  // namespace

@@ -137,6 +137,7 @@ struct ConfigurationChanged {
   Index at;  // index of the entry or snapshot that contains `configuration`; 0 for the initial configuration
   Configuration configuration;
 };
+// After kRejected or kUnreachable, the transfer may continue with kBegun for another target.
 struct LeadershipTransferEvent {
   enum class Phase {
     kBegun,           // from now on the leader rejects proposals
@@ -144,6 +145,7 @@ struct LeadershipTransferEvent {
     kDone,            // the transfer is complete: another node has become leader
     kLate,            // aborted: no other node became leader within an election timeout
     kRejected,        // aborted: the transfer target cannot start an election
+    kUnreachable,     // aborted: a call to the transfer target has failed
     kLeft,            // aborted: the transfer target is no longer a cluster member
   };
   NodeId to;  // the transfer target or, in phase kDone, the node that actually became leader

@@ -120,11 +120,18 @@ struct PeerFailureSuspected {
 };
 
 // Asks the leader to transfer leadership to the voter `to` (thesis §3.10). If `to` is empty, the leader chooses a
-// target.
+// target, and tries another one if that one refuses or cannot be reached.
 struct TransferRequested {
   RequestId id;
   NodeId to;
   std::optional<RoleReason> why = {};  // set if the node has decided on the transfer itself
+};
+
+// The node has begun a graceful stop. It still votes and replicates, but refuses to be the target of a leadership
+// transfer, and transfers leadership whenever it has it. It also starts no election, but only for `no_election_for`,
+// because it may be the only node that can win one.
+struct StopBegun {
+  Duration no_election_for{};
 };
 
 // Tells RaftCore whether this node may vote. A node whose disk was wiped has forgotten its earlier votes, so it may not
@@ -148,10 +155,11 @@ struct IncarnationChanged {
   std::string incarnation;
 };
 
-using Input = std::variant<TimePassed, RequestReceived, CallDone, WriteDone, Proposed, ReadRequested, TimingsChanged,
-                           SpaceChanged, SnapshotTaken, ChunkStored, ChunkSent, ChunkUnavailable, LogReadDone,
-                           PeerFailureSuspected, TransferRequested, VotingRightChanged, IncarnationChanged,
-                           StateCorrupted, SnapshotStreamOpened, SnapshotStreamFailed, BootstrapRightChanged>;
+using Input =
+    std::variant<TimePassed, RequestReceived, CallDone, WriteDone, Proposed, ReadRequested, TimingsChanged,
+                 SpaceChanged, SnapshotTaken, ChunkStored, ChunkSent, ChunkUnavailable, LogReadDone,
+                 PeerFailureSuspected, TransferRequested, VotingRightChanged, IncarnationChanged, StateCorrupted,
+                 SnapshotStreamOpened, SnapshotStreamFailed, BootstrapRightChanged, StopBegun>;
 
 // ---- Outputs -------------------------------------------------------------------------------------------------------
 

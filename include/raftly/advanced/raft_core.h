@@ -139,6 +139,7 @@ class RaftCore {
   void On(const StateCorrupted&);
   void On(const PeerFailureSuspected& input);
   void On(const TransferRequested& input);
+  void On(const StopBegun& input);
   void On(const VotingRightChanged& input);
   void On(const BootstrapRightChanged& input);
   void On(const IncarnationChanged& input);
@@ -195,6 +196,7 @@ class RaftCore {
   void RecordVoteRejection(const VoteRequest& request, VoteRejection why);
   void HandleVoteReply(const PendingCall& call, const VoteReply& reply);
   bool MayCampaign() const;
+  Time ElectionDeadline() const { return std::max(election_deadline_, no_election_until_); }
   void TransferIfPeersHaveSpace();
   void CheckQuorum();
   void CheckReplication();
@@ -209,9 +211,11 @@ class RaftCore {
   NodeId ChooseTransferTarget(const NodeId& requested) const;
   void BeginLeadershipTransfer(const NodeId& to, std::optional<RoleReason> why = {});
   void GiveUpLeadership(RoleReason reason);
+  void TransferIfStopping();
   void SendTimeoutNow();
   void HandleTimeoutNow(CallId call, const TimeoutNowRequest& request);
   void HandleTimeoutNowReply(CallId id, const TimeoutNowReply& reply);
+  void TryAnotherTarget(LeadershipTransferEvent::Phase why);
   void FinishLeadershipTransfer();
   void AbortLeadershipTransfer(LeadershipTransferEvent::Phase why);
 
@@ -311,6 +315,9 @@ class RaftCore {
   Index needed_snapshot_;
 
   Time election_deadline_ = kNever;
+  // See StopBegun.
+  bool stopping_ = false;
+  Time no_election_until_ = Time::min();
   std::optional<Time> last_leader_contact_;
   // True after a report that our leader may be down, until we hear from that leader again or leader_ changes.
   bool leader_failure_suspected_ = false;

@@ -32,6 +32,9 @@ struct Leadership {
   Time disk_lag_since;
   // If the leader's network stays slow for this long, the leader tries to transfer leadership to another node.
   Duration network_timeout{};
+  // The transfer targets that have not taken over. The leader does not choose them again during the same transfer, nor
+  // at all if it is stopping.
+  std::set<NodeId> failed_targets = {};
 };
 
 // A leadership transfer in progress. The old leader keeps this after it has stepped down, until another node leads or
@@ -45,6 +48,7 @@ struct LeadershipTransfer {
   CallId timeout_now_call;  // identifies the TimeoutNowRequest to the transfer's target; 0 until it is sent
   // Normally the leader keeps leading after a failed transfer. If a reason is set here, it steps down instead.
   std::optional<RoleReason> step_down_reason;
+  bool target_is_named = false;  // a request has asked for `to`, so no other node may replace it
 };
 
 }  // namespace raftly

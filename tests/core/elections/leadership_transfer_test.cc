@@ -414,5 +414,115 @@ TEST(LeadershipTransfer, ALeaderWithASlowDiskThatKeepsUpStaysInOffice) {
   EXPECT_FALSE(a.core().transferring_leadership());
 }
 
+// ---- Nodes that are stopping
+
+const StopBegun kStop{.no_election_for = 2s};
+
+// Answers the TimeoutNow that the node has sent, and returns its target.
+NodeId AnswerTimeoutNow(DrivenNode& node, const std::optional<Reply>& reply) {
+  const std::vector<Call> calls = TakeTimeoutNowCalls(node);
+  if (calls.size() != 1) return "no call";
+  node.Answer(calls[0], reply);
+  return calls[0].to;
+}
+
+TEST(StoppingNode, RefusesATransferButVotesAndReplicates) {
+  auto a = Follower();
+  a.Step(kStop);
+  EXPECT_EQ(a.Ask(Append({.term = 1, .leader = "b", .entries = "1:1"})), Accept(1));
+  EXPECT_EQ(a.Ask(TimeoutNow(1, "b")), CannotCampaign(1));
+  EXPECT_EQ(a.Ask(RequestTransferVote({.term = 2, .candidate = "c", .last = "1:1"})), Granted(2));
+}
+
+TEST(StoppingNode, StartsNoElectionUntilItsTimeLimit) {
+  auto a = Follower();
+  a.Ask(Append({.term = 1, .leader = "b", .entries = "1:1"}));
+  a.Step(kStop);
+  a.Step(PeerFailureSuspected{"b"});
+  EXPECT_EQ(a.Ask(RequestPreVote({.term = 2, .candidate = "c", .last = "1:1"})), Granted(1));
+  a.Wait(1999ms);
+  EXPECT_TRUE(a.TakeCalls().empty());
+  a.Step(kStop);
+  a.Wait(1ms);
+  EXPECT_EQ(a.core().role(), Role::kPreCandidate) << "it may be the only node that can win";
+}
+
+TEST(StoppingNode, IgnoresPreVotesThatItRequestedEarlier) {
+  auto a = Follower();
+  a.TimeOut();
+  a.Step(kStop);
+  a.AnswerFrom("b", Granted(0));
+  EXPECT_EQ(a.core().term(), Term{0});
+}
+
+TEST(StoppingNode, PassesLeadershipOnIfItWinsAnElectionThatItHadStarted) {
+  auto a = Follower();
+  a.Ask(Append({.term = 1, .leader = "b", .entries = "1:1"}));
+  ASSERT_EQ(a.Ask(TimeoutNow(1, "b")), Campaigns(1));
+  a.Step(kStop);
+  const auto answer_to_transfer = [&] {
+    a.TransferLeadership();
+    return std::get<Rejected>(a.outcomes.back()).why;
+  };
+  EXPECT_EQ(answer_to_transfer(), RejectReason::kTransferFailed) << "the stop must wait for the election";
+  a.AnswerFrom("c", Granted(2));
+  ASSERT_EQ(a.core().role(), Role::kLeader);
+  EXPECT_EQ(answer_to_transfer(), RejectReason::kTransferFailed) << "and for the first replies";
+  a.FinishWrites();
+  a.AnswerFrom("c", Accept(2));
+  EXPECT_EQ(AnswerTimeoutNow(a, Campaigns(2)), "c");
+}
+
+// A new leader also has no open call before its first output, when a request arrives in one batch with the last vote.
+TEST(StoppingNode, ThatHasJustWonWaitsEvenWithoutAnOpenCall) {
+  auto a = Follower();
+  a.Ask(Append({.term = 1, .leader = "b", .entries = "1:1"}));
+  a.Ask(TimeoutNow(1, "b"));
+  a.Step(kStop);
+  a.AnswerFrom("c", Granted(2));
+  for (const Call& call : a.TakeCalls()) a.Answer(call, kNoAnswer);
+  a.TransferLeadership();
+  EXPECT_EQ(std::get<Rejected>(a.outcomes.back()).why, RejectReason::kTransferFailed);
+}
+
+TEST(StoppingNode, DoesNotWaitForAnElectionThatNobodyAnswers) {
+  auto a = Follower();
+  a.Ask(Append({.term = 1, .leader = "b", .entries = "1:1"}));
+  a.Ask(TimeoutNow(1, "b"));
+  a.Step(kStop);
+  for (const Call& call : a.TakeCalls()) a.Answer(call, kNoAnswer);
+  a.TransferLeadership();
+  EXPECT_EQ(std::get<Rejected>(a.outcomes.back()).why, RejectReason::kNotLeader);
+}
+
+TEST(StoppingNode, LeaderTriesEachVoterOnceAndThenGivesUp) {
+  auto a = ElectedLeader({.servers = 4});
+  a.Step(kStop);
+  EXPECT_EQ(AnswerTimeoutNow(a, CannotCampaign(1)), "b");
+  EXPECT_EQ(AnswerTimeoutNow(a, CannotCampaign(1)), "c");
+  EXPECT_EQ(AnswerTimeoutNow(a, kNoAnswer), "d");
+  EXPECT_FALSE(a.core().transferring_leadership());
+  a.TransferLeadership();
+  EXPECT_EQ(std::get<Rejected>(a.outcomes.back()).why, RejectReason::kNoTransferTarget);
+  a.Propose();
+  EXPECT_TRUE(std::holds_alternative<ProposalAppended>(a.outcomes.back()));
+}
+
+TEST(StoppingNode, IsReplacedAsTargetOnlyIfNoRequestHasNamedIt) {
+  for (const std::optional<Reply>& reply : {CannotCampaign(1), std::optional<Reply>(kNoAnswer)}) {
+    auto a = ElectedLeader();
+    a.TransferLeadership();
+    EXPECT_EQ(AnswerTimeoutNow(a, reply), "b");
+    EXPECT_TRUE(a.outcomes.empty());
+    EXPECT_EQ(AnswerTimeoutNow(a, CannotCampaign(1)), "c");
+    EXPECT_EQ(std::get<Rejected>(a.outcomes.back()).why, RejectReason::kTransferFailed);
+
+    a.TransferLeadership();
+    a.TransferLeadership("b");
+    EXPECT_EQ(AnswerTimeoutNow(a, reply), "b") << "a leader that is not stopping forgets the failures";
+    EXPECT_TRUE(TakeTimeoutNowCalls(a).empty());
+  }
+}
+
 }  // namespace
 }  // namespace raftly

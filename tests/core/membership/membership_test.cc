@@ -249,6 +249,8 @@ TEST(Membership, Sec6_ARemovedLeaderLeadsUntilTheNewConfigurationIsCommittedButD
   EXPECT_EQ(a.core().commit(), Index{3});
   EXPECT_TRUE(a.core().transferring_leadership()) << "to one of the remaining members";
   a.AnswerFrom("b", TimeoutNowReply{{1}, false});
+  EXPECT_TRUE(a.core().transferring_leadership()) << "to the other one";
+  a.AnswerFrom("c", TimeoutNowReply{{1}, false});
   EXPECT_EQ(a.core().role(), Role::kFollower) << "it steps down although the transfer failed";
   EXPECT_EQ(EventsOfType<RoleChanged>(a.events).back().reason, RoleReason::kRemoved);
   a.TakeCalls();

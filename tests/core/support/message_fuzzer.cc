@@ -73,6 +73,8 @@ void MessageFuzzer::Step() {
     node_.Step(VotingRightChanged{Chance(700)});
   } else if (Chance(300)) {
     node_.Step(SpaceChanged{static_cast<DiskSpace>(Below(3))});
+  } else if (Chance(10)) {
+    node_.Step(StopBegun{std::chrono::seconds(1)});
   } else if (Chance(100)) {
     Crash();
   }
