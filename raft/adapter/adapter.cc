@@ -107,9 +107,11 @@ class PlannedBatch final : public Batch {
 absl::Status WithIndexes(const absl::Status& error, std::span<const Batch::Command> commands) {
   if (commands.empty()) return error;
   const Index first = commands.front().index, last = commands.back().index;
-  return UserCodeError(first == last ? absl::StrCat(error.message(), " (the command at index ", first.value, ")")
-                                     : absl::StrCat(error.message(), " (the commands at indexes ", first.value, " to ",
-                                                    last.value, ")"));
+  const std::string which = first == last ? absl::StrCat("command at index ", first.value)
+                                          : absl::StrCat("commands at indexes ", first.value, " to ", last.value);
+  absl::Status described(error.code(), absl::StrCat(error.message(), " (the ", which, ")"));
+  error.ForEachPayload([&](absl::string_view type, const absl::Cord& payload) { described.SetPayload(type, payload); });
+  return described;
 }
 
 class FailedExporter : public StateExporter {

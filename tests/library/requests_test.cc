@@ -296,6 +296,7 @@ TEST_F(Hooks, ErrorOfApplyNamesTheIndexOfTheCommand) {
   const absl::Status error = WaitForError("a");
   EXPECT_TRUE(Fails(error, Code::kInternal,
                     "the command at index " + std::to_string(node("a").status().applied_index.value + 1)));
+  EXPECT_EQ(error.message().rfind("in the application"), 0u) << "it must say so only once: " << error;
   EXPECT_TRUE(Eventually([&] { return Log("a").find("the application has failed") != std::string::npos; }));
 }
 
