@@ -315,6 +315,10 @@ absl::Status RunningNode::Open() {
     file_watch_.emplace(std::vector{certificates_->ToWatch("certificates (NodeOptions::tls)", log_)}, log_);
     file_watch_->Start();
   }
+  if (joiner_ != nullptr && HasJoined(raft_->status())) {
+    log_.Info("join is ignored: the directory already belongs to a cluster; to join another, use an empty one",
+              {{"directory", options_.directory}});
+  }
   if (joiner_ != nullptr) joiner_->Start();
   ticker_->Start();
   if (options_.on_metrics) callbacks_.Post([this] { ReportMetrics(); });

@@ -22,10 +22,11 @@ void Logger::Write(LogLevel level, std::string_view message, const LogFields& fi
 
 std::string Logger::Format(LogLevel level, std::string_view message, const LogFields& fields) const {
   LogRecord record{WallClockMs(), level, node_, message, fields};
-  if (format_ == LogFormat::kText) return FormatAsText(record);
-  if (format_ == LogFormat::kJson) return FormatAsJson(record);
-  if (has_named_node_.exchange(true)) record.node = {};
-  return FormatForConsole(record, ConsoleStyleOf(fd_));
+  if (format_ == LogFormat::kConsole && has_named_node_.exchange(true)) record.node = {};
+  const std::string lines = format_ == LogFormat::kText   ? FormatAsText(record)
+                            : format_ == LogFormat::kJson ? FormatAsJson(record)
+                                                          : FormatForConsole(record, ConsoleStyleOf(fd_));
+  return is_journal_ ? WithJournalPriority(level, lines) : lines;
 }
 
 }  // namespace raftly

@@ -46,6 +46,7 @@ class Logger {
   const LogLevel min_level_;
   const LogFormat format_;
   const int fd_;
+  const bool is_journal_ = IsJournal(fd_);
   const Sink sink_;
   mutable std::atomic<bool> has_named_node_ = false;  // the console names the node only in its first line
   mutable LogWriter writer_;

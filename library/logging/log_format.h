@@ -42,6 +42,11 @@ std::string FormatAsText(const LogRecord& record);
 std::string FormatForConsole(const LogRecord& record, ConsoleStyle style);
 std::string FormatAsJson(const LogRecord& record);
 
+// Whether `fd` leads to systemd's journal, according to the variable JOURNAL_STREAM.
+bool IsJournal(int fd);
+// Begins each of the lines with its priority for the journal, such as <4> for a warning (see sd-daemon(3)).
+std::string WithJournalPriority(LogLevel level, std::string_view lines);
+
 // Returns the message and the fields, as in the format `text`.
 std::string FormatEvent(std::string_view message, const LogFields& fields);
 // Returns "key=value". Quotes the value if it is empty or contains spaces, quotes, backslashes or equals signs, and

@@ -49,8 +49,12 @@ constexpr std::chrono::seconds kStopTimeout{5};
 // Before the process exits, it waits at most this long for its last log lines to be written.
 constexpr std::chrono::nanoseconds kLogFlushTimeout = std::chrono::seconds(1);
 
+std::string AsError(const std::string& lines) {
+  return IsJournal(STDERR_FILENO) ? WithJournalPriority(LogLevel::kError, lines) : lines;
+}
+
 int Fail(const absl::Status& status) {
-  PrintMessages(stderr, absl::StrCat("raftly-server: ", status.message(), "\n"));
+  PrintMessages(stderr, AsError(absl::StrCat("raftly-server: ", status.message(), "\n")));
   return kExitPermanentFailure;
 }
 
@@ -183,7 +187,7 @@ int ExplainExit(const Logger& log, const Options& options, const absl::Status& e
   if (is_json && !remedy.empty()) log.Error("remedy", {{"text", remedy}});
   log.Flush(kLogFlushTimeout);
   if (!is_json && !error.ok()) Fail(error);
-  if (!is_json) std::fputs(remedy.c_str(), stderr);
+  if (!is_json) std::fputs(AsError(remedy).c_str(), stderr);
   return ExitStatusFor(error);
 }
 

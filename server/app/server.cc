@@ -188,7 +188,11 @@ class Server::Impl {
           "-join is ignored: the data directory holds a cluster of only this node; to join another, empty it",
           {{"data_dir", options_.data_dir}});
     }
-    if (HasJoined(status())) return;
+    if (HasJoined(status())) {
+      return log_.Info(
+          "-join is ignored: the data directory already belongs to a cluster; to join another, use an empty one",
+          {{"data_dir", options_.data_dir}});
+    }
     joiner_ = std::make_unique<ClusterJoiner>(
         options_, status().incarnation, join_token_,
         ClusterJoiner::Dependencies{

@@ -17,23 +17,30 @@ NodeLogger::Advice AdviceOf(const Options& options) {
   return {.self = options.id, .given = remedy_formatter.given, .describe = describe, .joins = options.join.has_value()};
 }
 
+// The name of the request's token, and the address of its client. Both are empty if they are unknown.
+LogFields FieldsOfSender(const HttpRequest* request) {
+  return {{"name", request == nullptr || request->caller == nullptr ? "" : request->caller->name},
+          {"address", request == nullptr || request->client == nullptr ? "" : request->client->address}};
+}
+
 void WriteAccessLog(const Logger& log, const CompletedRequest& served) {
   if (!log.IsEnabled(LogLevel::kDebug)) return;
   const auto us = std::chrono::duration_cast<std::chrono::microseconds>(served.took).count();
-  log.Debug("request", {{"method", std::string(served.method)},
-                        {"path", std::string(served.target.substr(0, served.target.find('?')))},
-                        {"status", std::to_string(served.status)},
-                        {"us", std::to_string(us)}});
+  LogFields fields = {{"method", std::string(served.method)},
+                      {"path", std::string(served.target.substr(0, served.target.find('?')))},
+                      {"status", std::to_string(served.status)},
+                      {"us", std::to_string(us)}};
+  for (LogField& field : FieldsOfSender(served.request)) fields.push_back(std::move(field));
+  log.Debug("request", fields);
 }
 
 // Logs a request for the audit log (docs/security.md). Omits its query and headers, because they may contain secrets.
 void WriteAuditLine(const Logger& log, LogLevel level, std::string_view what, const HttpRequest& request, int status) {
   constexpr size_t kMaxPath = 200;
-  log.Write(level, what,
-            {{"name", request.caller == nullptr ? "" : request.caller->name},
-             {"address", request.client == nullptr ? "" : request.client->address},
-             {"request", absl::StrCat(request.method, " ", std::string(request.path().substr(0, kMaxPath)))},
-             {"status", std::to_string(status)}});
+  LogFields fields = FieldsOfSender(&request);
+  fields.emplace_back("request", absl::StrCat(request.method, " ", std::string(request.path().substr(0, kMaxPath))));
+  fields.emplace_back("status", std::to_string(status));
+  log.Write(level, what, fields);
 }
 
 }  // namespace

@@ -107,6 +107,16 @@ class Addresses(Machines):
         self.start(1, "-join=http://10.0.0.2:8001", host="10.0.0.1")
         self.wait_for(lambda: "-join is ignored" in self.log(1) and writes(1))
 
+    def test_member_of_a_cluster_says_once_that_it_ignores_join(self):
+        self.start(1, host="10.0.0.1")
+        for is_restart in (False, True):
+            self.start(2, "-join=http://10.0.0.1:8001", host="10.0.0.2")
+            self.await_voters(right_addresses(1, 2))
+            self.wait_for(lambda: writes(2) and "serving" in self.log(2))
+            line = "INFO node2 -join is ignored: the data directory already belongs to a cluster"
+            self.assertEqual(self.log(2).count(line), int(is_restart))
+            self.stop(2)
+
     def test_initial_member_with_one_address_for_two_peers_is_refused(self):
         node = self.start(1, "-peers=node2=10.0.0.2:7001,node3=10.0.0.2:7001", HTTP_PEERS)
         self.assertTrue(eventually(lambda: node.poll() is not None or addresses(1)))

@@ -21,7 +21,9 @@ TEST_F(Membership, JoiningNodeIsAddedThroughAFollowerIfJoinsAreAccepted) {
   WaitUntilVoter("d");
   EXPECT_EQ(Text("d"), written_);
   // The application may leave `join` set.
+  EXPECT_EQ(Log("d").find("join is ignored"), std::string::npos);
   Start("d");
+  EXPECT_TRUE(Eventually([&] { return Log("d").find("join is ignored") != std::string::npos; }));
   Write("later");
   EXPECT_EQ(Text("d"), written_);
   EXPECT_EQ(node("d").status().members.size(), 4U);

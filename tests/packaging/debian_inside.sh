@@ -17,7 +17,8 @@ answers() { raftly-server -health-check "http://localhost:$1"; }
 value_at() { raftly-client "localhost:$1" get hello; }
 pid_of() { systemctl show --value --property MainPID "raftly@$1"; }
 was_restarted() { (($(systemctl show --value --property NRestarts "raftly@$1") >= $2)); }
-logged() { journalctl --unit "raftly@$1" | grep "$2"; }
+# logged NODE PRIORITY TEXT
+logged() { journalctl --unit "raftly@$1" --priority "$2..$2" | grep "$3"; }
 has_three_voters() { (($(raftly-client localhost:8001 member list | grep -c ' voter ') == 3)); }
 as_newcomer() {
   systemd-run --quiet --unit "$1" --uid newcomer --working-directory /home/newcomer raftly-server "${@:2}"
@@ -126,7 +127,8 @@ node_with_a_lost_disk_refuses_to_start() {
   rm -r /var/lib/raftly/node3
   # Do not wait for the start: whether systemctl reports an error depends on how soon the server exits.
   systemctl start --no-block raftly@node3
-  eventually logged node3 'contains no data, although the cluster exists'
+  eventually logged node3 err 'contains no data, although the cluster exists'
+  logged node3 info 'INFO node3 serving' >/dev/null
   systemctl stop raftly@node3
   echo 'ok: a node that has lost its data refuses to start'
 }
@@ -136,6 +138,7 @@ only_temporary_failures_are_retried() {
   echo 'no-such-flag = 1' >/etc/raftly/wrong.conf
   systemctl start --no-block raftly@late raftly@wrong
   eventually was_restarted late 6
+  eventually logged wrong err no-such-flag
   systemctl is-failed --quiet raftly@wrong
   fails was_restarted wrong 1
   systemctl stop raftly@late

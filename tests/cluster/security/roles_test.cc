@@ -240,6 +240,8 @@ TEST_F(RolesTest, AdministrativeAndRejectedRequestsAreLoggedWithoutSecrets) {
   EXPECT_THAT(log, HasSubstr("administrative request name=operate" + from + "\"POST /api/snapshot\" status=200"));
   EXPECT_THAT(log, HasSubstr("administrative request name=chaos" + from + "\"POST /api/chaos/heal\" status=400"));
   EXPECT_THAT(log, HasSubstr("request method=GET path=/keys status=200"));
+  EXPECT_THAT(log,
+              ::testing::ContainsRegex("request method=PUT path=/keys/k status=200 us=[0-9]+ name=write address=127"));
   for (const auto& [role, token] : tokens_.all()) EXPECT_THAT(log, Not(HasSubstr(token))) << role;
   const std::string cookie = begun.Header("set-cookie");
   EXPECT_THAT(log, Not(HasSubstr(cookie.substr(cookie.find('=') + 1, 64))));
