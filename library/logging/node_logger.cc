@@ -478,9 +478,9 @@ void NodeLogger::LogEvent(const LeadershipTransferEvent& event) {
     case Phase::kLate:
       return log_.Warn("leadership transfer timed out", fields);
     case Phase::kRejected:
-      return log_.Warn("leadership transfer rejected by the target", fields);
+      return log_.Info("leadership transfer rejected by the target", fields);
     case Phase::kUnreachable:
-      return log_.Warn("leadership transfer cannot reach the target", fields);
+      return log_.Info("leadership transfer cannot reach the target", fields);
     case Phase::kLeft:
       return log_.Warn("leadership transfer cancelled: the target was removed from the cluster", fields);
   }

@@ -51,7 +51,7 @@ absl::Status OtherTransferInProgressError() {
 absl::Status NotAVoterError() { return absl::NotFoundError("there is no such voter"); }
 absl::Status NoTransferTargetError() {
   return absl::UnavailableError(
-      "cannot transfer leadership: no possible target is reachable, nearly caught up, and has enough disk space");
+      "cannot transfer leadership: every possible target is stopping, unreachable, far behind, or short of disk space");
 }
 absl::Status TransferFailedError() {
   return absl::UnavailableError("leadership transfer failed: no other node took over");
