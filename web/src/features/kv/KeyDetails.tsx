@@ -55,7 +55,6 @@ export function KeyDetails({
       <p className="text-xs text-muted">
         Version {version} (log index of the latest change) ·{" "}
         {value_base64 ? "only text can be edited here" : value === "" ? "empty value" : formatBytes(byteLength(value))}
-        <KeyLifetime name={key} version={version} />
       </p>
       <div className="flex flex-wrap items-center gap-2">
         {!value_base64 && (
@@ -88,6 +87,7 @@ export function KeyDetails({
             Delete version {versionToDelete}
           </Button>
         )}
+        <KeyLifetime name={key} version={version} />
       </div>
       {writing.problem && (
         <p role="alert" className="text-down">

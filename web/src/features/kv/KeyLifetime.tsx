@@ -6,7 +6,8 @@ import { useLifetime } from "@/features/kv/useLifetime";
 export function KeyLifetime({ name, version }: { name: string; version: number }) {
   const { lease, expiresAt } = useLifetime(name, version);
   const now = useNow(1000, expiresAt !== undefined);
-  if (lease !== undefined) return <> · deleted when lease {lease} ends</>;
+  const show = (text: string) => <span className="ml-auto text-xs text-muted">{text}</span>;
+  if (lease !== undefined) return show(`deleted when lease ${lease} ends`);
   if (expiresAt === undefined) return null;
-  return <> · {expiresAt - now < 1000 ? "due to expire" : `expires in ${formatDuration(expiresAt - now)}`}</>;
+  return show(expiresAt - now < 1000 ? "due to expire" : `expires in ${formatDuration(expiresAt - now)}`);
 }

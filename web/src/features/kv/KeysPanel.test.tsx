@@ -153,6 +153,15 @@ it("shows a key's remaining time or its lease in its details", async () => {
   await waitFor(() => expect(screen.queryByText(/deleted when/)).toBeNull());
 });
 
+it("corrects the remaining time if the cluster's clock has stood still", async () => {
+  server.entries.get("b")!.remaining_ms = 0;
+  await show();
+  open("b");
+  await screen.findByText(/due to expire/);
+  server.entries.get("b")!.remaining_ms = 2.5 * 3_600_000 - 1000;
+  await screen.findByText(/expires in 2 h 29 min/, undefined, { timeout: 20_000 });
+}, 30_000);
+
 it("warns that an expired key becomes permanent if it is created again", async () => {
   server.entries.get("b")!.remaining_ms = 500;
   await show();
