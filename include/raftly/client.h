@@ -121,7 +121,8 @@ struct KeyValue {
   uint64_t version = 0;
   uint64_t lease = 0;  // the lease to which the key is attached; 0: none
   // If the key has a time to live: for how long it will at least still exist. To keep the deadline, pass this to Put as
-  // WriteOptions::ttl. Less than one second is no valid `ttl`, so treat such a key as expired.
+  // WriteOptions::ttl. Less than one second is no valid `ttl`, so treat such a key as expired. Each such update
+  // adds about its own duration, which does not happen with a lease.
   std::optional<std::chrono::milliseconds> remaining = {};
 };
 
