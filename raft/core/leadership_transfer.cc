@@ -27,6 +27,8 @@ void RaftCore::On(const TransferRequested& input) {
       return reject(RejectReason::kOtherTransferInProgress);
   } else {
     if (!input.to.empty() && !configuration().voters.contains(input.to)) return reject(RejectReason::kNotAVoter);
+    const auto was_late = [](const auto& failed) { return failed.second == LeadershipTransferEvent::Phase::kLate; };
+    if (ChooseTransferTarget(input.to).empty()) std::erase_if(leadership_.failed_targets, was_late);
     const NodeId to = ChooseTransferTarget(input.to);
     if (to.empty()) return reject(too_early ? RejectReason::kTransferFailed : RejectReason::kNoTransferTarget);
     BeginLeadershipTransfer(to, input.why);
@@ -131,7 +133,7 @@ void RaftCore::HandleTimeoutNowReply(CallId id, const TimeoutNowReply& reply) {
 void RaftCore::TryAnotherTarget(LeadershipTransferEvent::Phase why) {
   using Phase = LeadershipTransferEvent::Phase;
   LeadershipTransfer& transfer = *leadership_transfer_;
-  leadership_.failed_targets.insert(transfer.to);
+  leadership_.failed_targets[transfer.to] = why;
   const NodeId next = transfer.target_is_named ? NodeId() : ChooseTransferTarget({});
   if (next.empty()) {
     // An unreachable target may still take over. Only a stopping leader has no time to wait for that.
@@ -157,7 +159,7 @@ void RaftCore::FinishLeadershipTransfer() {
 void RaftCore::AbortLeadershipTransfer(LeadershipTransferEvent::Phase why) {
   const LeadershipTransfer aborted = *std::exchange(leadership_transfer_, std::nullopt);
   out_.events.push_back(LeadershipTransferEvent{aborted.to, term(), why});
-  leadership_.failed_targets.insert(aborted.to);
+  leadership_.failed_targets[aborted.to] = why;
   if (!stopping_) leadership_.failed_targets.clear();
   for (const RequestId id : aborted.ids) out_.outcomes.push_back(Rejected{id, RejectReason::kTransferFailed, leader_});
   if (role_ == Role::kLeader && term() == aborted.term && aborted.step_down_reason) {

@@ -195,11 +195,12 @@ void RaftCore::HandleFailedCall(const PendingCall& call, bool rejected) {
   if (call.kind == CallKind::kReadIndex) HandleReadIndexReply(call.id, {});
   if (call.kind == CallKind::kAppend || call.kind == CallKind::kChunk)
     progress_.at(call.peer).Lost(now_, call, rejected, log());
-  // Once the target was told to campaign, only that call matters.
-  if (role_ == Role::kLeader && leadership_transfer_ && leadership_transfer_->to == call.peer &&
-      (!leadership_transfer_->timeout_now_call || leadership_transfer_->timeout_now_call == call.id)) {
+  if (role_ != Role::kLeader || !leadership_transfer_ || leadership_transfer_->to != call.peer) return;
+  // Once the target was told to campaign, only that call matters. Before, it may have answered a later call.
+  const CallId timeout_now = leadership_transfer_->timeout_now_call;
+  const Progress* const target = progress_.Find(call.peer);
+  if (timeout_now ? call.id == timeout_now : target != nullptr && call.id > target->confirmed())
     TryAnotherTarget(LeadershipTransferEvent::Phase::kUnreachable);
-  }
 }
 
 void RaftCore::On(const WriteDone& input) {

@@ -1,6 +1,7 @@
 // The state of a RaftCore that is valid only in one role. The core resets it when the role ends.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <set>
 #include <vector>
@@ -32,9 +33,9 @@ struct Leadership {
   Time disk_lag_since;
   // If the leader's network stays slow for this long, the leader tries to transfer leadership to another node.
   Duration network_timeout{};
-  // The transfer targets that have not taken over. The leader does not choose them again during the same transfer, nor
-  // at all if it is stopping.
-  std::set<NodeId> failed_targets = {};
+  // The transfer targets that have not taken over, and why. The leader does not choose them again during the same
+  // transfer. A stopping leader never does, except for a late one if a request finds no other.
+  std::map<NodeId, LeadershipTransferEvent::Phase> failed_targets = {};
 };
 
 // A leadership transfer in progress. The old leader keeps this after it has stepped down, until another node leads or

@@ -508,6 +508,35 @@ TEST(StoppingNode, LeaderTriesEachVoterOnceAndThenGivesUp) {
   EXPECT_TRUE(std::holds_alternative<ProposalAppended>(a.outcomes.back()));
 }
 
+// After a short outage, the calls that it has lost time out much later.
+TEST(StoppingNode, LeaderKeepsATargetThatHasAnsweredALaterCall) {
+  auto a = ElectedLeader();
+  a.Wait(50ms);
+  const std::vector<Call> lost = a.TakeCalls();
+  ASSERT_FALSE(lost.empty());
+  a.Wait(50ms);
+  for (const char* peer : {"b", "c"}) a.AnswerFrom(peer, Accept(1));
+  a.Propose();
+  a.FinishWrites();
+  a.Step(kStop);
+  for (const Call& call : lost) a.Answer(call, kNoAnswer);
+  a.AnswerFrom("b", Accept(1));
+  EXPECT_EQ(AnswerTimeoutNow(a, Campaigns(1)), "b");
+}
+
+TEST(StoppingNode, LeaderTriesASlowTargetAgainOnlyOnRequest) {
+  auto a = ElectedLeader({.servers = 2});
+  a.Step(kStop);
+  ASSERT_EQ(TakeTimeoutNowCalls(a).size(), 1u);
+  for (int i = 0; i < 4; ++i) {
+    a.Wait(50ms);
+    a.AnswerFrom("b", Accept(1));
+  }
+  EXPECT_FALSE(a.core().transferring_leadership());
+  a.TransferLeadership();
+  EXPECT_EQ(AnswerTimeoutNow(a, Campaigns(1)), "b");
+}
+
 TEST(StoppingNode, IsReplacedAsTargetOnlyIfNoRequestHasNamedIt) {
   for (const std::optional<Reply>& reply : {CannotCampaign(1), std::optional<Reply>(kNoAnswer)}) {
     auto a = ElectedLeader();
