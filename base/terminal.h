@@ -42,7 +42,7 @@ inline std::string WithoutControlCharacters(std::string_view utf8) {
   std::string text;
   for (size_t i = 0; i < utf8.size(); ++i) {
     const auto byte = [&] { return static_cast<uint8_t>(utf8[i]); };
-    const bool is_c1 = byte() == 0xC2 && i + 1 < utf8.size() && static_cast<uint8_t>(utf8[i + 1]) < 0xA0;
+    const bool is_c1 = byte() == 0xC2 && i + 1 < utf8.size() && (static_cast<uint8_t>(utf8[i + 1]) & 0xE0) == 0x80;
     if (is_c1) ++i;
     if (is_c1 || (absl::ascii_iscntrl(byte()) && byte() != '\n' && byte() != '\t')) {
       absl::StrAppend(&text, "\\u", absl::Hex(byte(), absl::kZeroPad4));

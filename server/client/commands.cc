@@ -352,7 +352,10 @@ class Runner {
       }
       if (!page->next) return absl::OkStatus();
       if (!command_.all) {
-        PrintMessages(err_, "raftly-client: there are more keys: use -after '" + *page->next + "' or -all\n");
+        const std::string& last = *page->next;
+        const bool can_be_copied = last == WithoutControlCharacters(last) && last.find_first_of("'\t\n") == last.npos;
+        const std::string after = can_be_copied ? "-after '" + last + "' or " : "";
+        PrintMessages(err_, "raftly-client: there are more keys: use " + after + "-all\n");
         return absl::OkStatus();
       }
       options.after = *page->next;

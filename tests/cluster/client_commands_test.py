@@ -552,7 +552,8 @@ class ImportTest(CommandTest):
             self.assertIn(r"/\u001b[2J\u009b", self.finish(self.start(*command))[1])
         for name in (key, key + "2"):
             self.client.put(name, "")
-        self.assertIn(rf"-after '{self.name}/\u001b[2J\u009b'", self.finish(self.start("list", self.name, "-limit", "1"))[1])
+        # An escaped key would be another key.
+        self.assertIn("more keys: use -all\n", self.finish(self.start("list", self.name, "-limit", "1"))[1])
 
     def test_keys_of_put_and_add_expire(self):
         for command in (["put", self.name + "/put", "v"], ["add", self.name + "/add"]):
