@@ -36,9 +36,9 @@ void WriteAccessLog(const Logger& log, const CompletedRequest& served) {
 
 // Logs a request for the audit log (docs/security.md). Omits its query and headers, because they may contain secrets.
 void WriteAuditLine(const Logger& log, LogLevel level, std::string_view what, const HttpRequest& request, int status) {
-  constexpr size_t kMaxPath = 200;
+  constexpr size_t kMaxRequest = 200;
   LogFields fields = FieldsOfSender(&request);
-  fields.emplace_back("request", absl::StrCat(request.method, " ", std::string(request.path().substr(0, kMaxPath))));
+  fields.emplace_back("request", absl::StrCat(request.method, " ", std::string(request.path())).substr(0, kMaxRequest));
   fields.emplace_back("status", std::to_string(status));
   log.Write(level, what, fields);
 }
