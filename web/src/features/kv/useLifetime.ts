@@ -1,5 +1,6 @@
 import { useEffect, useState } from "react";
 import { getKey } from "@/api/keys";
+import { RequestError } from "@/api/request";
 
 export interface Lifetime {
   lease?: number | undefined;
@@ -18,7 +19,7 @@ export function useLifetime(key: string, version: number): Lifetime {
     const controller = new AbortController();
     let timer: ReturnType<typeof setTimeout> | undefined;
     const askAfter = (ms: number) => {
-      if (controller.signal.aborted || version === 0) return;
+      if (controller.signal.aborted) return;
       timer = setTimeout(ask, Math.min(Math.max(ms, SHORTEST_PAUSE_MS), LONGEST_PAUSE_MS));
     };
     const ask = () => {
@@ -29,7 +30,10 @@ export function useLifetime(key: string, version: number): Lifetime {
           if (remaining_ms !== undefined) askAfter(remaining_ms);
         },
         // The result is only a hint for the user. Saving looks up the time to live again.
-        () => timer !== undefined && askAfter(SHORTEST_PAUSE_MS),
+        (error: unknown) => {
+          const isFinal = error instanceof RequestError && error.status >= 400 && error.status < 500;
+          if (!isFinal) askAfter(SHORTEST_PAUSE_MS);
+        },
       );
     };
     ask();
