@@ -10,6 +10,10 @@ namespace {
 constexpr Duration kStopTransferTimeout = std::chrono::milliseconds(1500);
 constexpr Duration kStopPollInterval = std::chrono::milliseconds(5);
 
+bool LeadsOtherVoters(const NodeStatus& status) {
+  return status.role == Role::kLeader && status.members->configuration.voters != std::set{status.id};
+}
+
 // Followers keep forwarding for a moment after a transfer, until they have heard of the new term.
 void AwaitForwarded(RaftNode& node, EventLoop& loop, Time deadline, Task done) {
   const NodeStatus status = node.status();
@@ -27,10 +31,7 @@ void Transfer(RaftNode& node, EventLoop& loop, Time deadline, absl::AnyInvocable
     loop.PostAt(loop.Now() + (again ? kStopPollInterval : Duration(0)),
                 [&node, &loop, deadline, again, error = leader.status(), done = std::move(done)]() mutable {
                   if (again) return Transfer(node, loop, deadline, std::move(done));
-                  const NodeStatus status = node.status();
-                  const bool has_failed =
-                      status.role == Role::kLeader && status.members->configuration.voters != std::set{status.id};
-                  done(has_failed ? error : absl::OkStatus());
+                  done(error);
                 });
   };
   node.TransferLeadership({}, deadline, std::move(on_result));
@@ -45,8 +46,9 @@ void PrepareToStop(RaftNode& node, EventLoop& loop, absl::AnyInvocable<void(absl
     node.BeginStop(/*no_election_for=*/kGracefulStopTimeout);
     Transfer(node, loop, now + kStopTransferTimeout,
              [&node, &loop, now, done = std::move(done)](const absl::Status& error) mutable {
-               AwaitForwarded(node, loop, now + kGracefulStopTimeout,
-                              [error, done = std::move(done)]() mutable { done(error); });
+               AwaitForwarded(node, loop, now + kGracefulStopTimeout, [&node, error, done = std::move(done)]() mutable {
+                 done(LeadsOtherVoters(node.status()) ? error : absl::OkStatus());
+               });
              });
   });
 }
