@@ -133,9 +133,9 @@ void RaftCore::CountVote(const NodeId& voter) {
 
 // Called when this candidate's vote for itself has reached the disk. Restarts the election timer, because the vote
 // requests could not be sent until now. The other voters must also write their votes to disk, so the timeout is
-// extended by the time that our own write took.
+// extended by the time that our own write took, up to the disk timeout.
 void RaftCore::OnOwnVoteDurable() {
-  vote_took_ = now_ - candidacy_.election_began;
+  vote_took_ = std::min(now_ - candidacy_.election_began, config_.limits.disk_timeout);
   candidacy_.own_vote_write = {};
   RestartElectionTimer();
   CountVote(config_.self);

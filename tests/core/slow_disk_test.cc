@@ -28,6 +28,17 @@ TEST(SlowDisk, ACandidatesTimeoutStartsWhenItsVoteRequestsAreSent) {
   EXPECT_LT(a.until_deadline(), milliseconds(1000 + 300));
 }
 
+// The process may also have been paused. If this election fails, the cluster may depend on the next one.
+TEST(SlowDisk, AStallDuringTheOwnVoteDoesNotPostponeTheNextElectionForAsLong) {
+  DrivenNode a({});
+  a.TimeOut();
+  a.AnswerFrom("b", Granted(0));
+  ASSERT_EQ(a.core().role(), Role::kCandidate);
+  a.AdvanceClock(1h);
+  a.FinishWrites();
+  EXPECT_LT(a.until_deadline(), Limits().disk_timeout + 1s);
+}
+
 TEST(SlowDisk, AVotersTimeoutStartsWhenItsVoteIsSent) {
   auto a = Follower();
   a.Receive(RequestVote({.term = 1, .candidate = "b"}));
