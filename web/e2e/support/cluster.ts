@@ -217,11 +217,16 @@ export async function terminate(child: ChildProcess, signal: NodeJS.Signals): Pr
   await gone;
 }
 
-// Returns free ports. They are outside the range that the system uses for outgoing connections, so they stay free.
+// The tests of `make test` run at the same time, and own the ports below these (PortBlocks in test_cluster.cc). The
+// system uses those above for outgoing connections.
+const [FIRST_PORT, PORT_COUNT] = [32_000, 768];
+let nextPort = Math.floor(Math.random() * PORT_COUNT);
+
+// Returns ports that stay free, also while their server is down.
 export async function freePorts(count: number): Promise<number[]> {
   const ports = new Set<number>();
   while (ports.size < count) {
-    const port = 20_000 + Math.floor(Math.random() * 12_000);
+    const port = FIRST_PORT + (nextPort++ % PORT_COUNT);
     if (await isFree(port)) ports.add(port);
   }
   return [...ports];
