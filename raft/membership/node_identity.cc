@@ -14,6 +14,22 @@ absl::Status SaveHardState(Wal& log, const HardState& state) {
   return log.Sync();
 }
 
+// Returns the cluster id if the log proves that its entry is committed, and otherwise "". A leader appends a member
+// list only after the previous one is committed (thesis §4.1), so two lists that follow the id are such a proof.
+std::string CommittedClusterId(const Wal::OpenResult& log) {
+  if (log.base.index) return {};  // only the first id counts, and the snapshot has that one
+  std::optional<std::string> id;
+  int later_lists = 0;
+  for (const Entry& entry : log.entries) {
+    if (!id) {
+      id = DecodeClusterId(entry);
+    } else if (DecodeConfiguration(entry) && ++later_lists == 2) {
+      return *id;
+    }
+  }
+  return {};
+}
+
 }  // namespace
 
 NodeIdentity::NodeIdentity(FileSystem& files, std::string directory, NodeId self, FreshIds fresh, uint32_t supported,
@@ -48,7 +64,8 @@ absl::Status NodeIdentity::CheckAgainstLog(Wal::OpenResult& opened, const std::s
   // Another process may have written the identity file before we locked the directory, so read it again.
   const absl::StatusOr<bool> has_file = LoadFile();
   if (!has_file.ok()) return has_file.status();
-  const std::string in_file = incarnation();
+  const Identity loaded = identity_;
+  const std::string& in_file = loaded.incarnation;
   HardState state = opened.hard_state;
   if (state.owner.node.empty()) {
     state.owner = {self_, in_file.empty() ? fresh_.incarnation : in_file};
@@ -73,8 +90,10 @@ absl::Status NodeIdentity::CheckAgainstLog(Wal::OpenResult& opened, const std::s
   }
   identity_.node_id = self_;
   identity_.incarnation = state.owner.incarnation;
-  if (incarnation() == in_file && (application.empty() || !identity_.application.empty())) return absl::OkStatus();
   if (identity_.application.empty()) identity_.application = application;
+  // Do not wait for the next commit: until then, the node would accept the requests of any cluster.
+  if (cluster_id().empty()) identity_.cluster_id = CommittedClusterId(opened);
+  if (identity_ == loaded) return absl::OkStatus();
   // The node can start even if the disk is too full for the identity file, because the log contains the identity too.
   const absl::Status written = WriteIdentity(files_, directory_, identity_);
   return absl::IsResourceExhausted(written) ? absl::OkStatus() : written;

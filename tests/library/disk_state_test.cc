@@ -279,6 +279,17 @@ TEST_F(DiskState, DatabaseOfAnotherClusterIsRefusedWithPeers) {
   ExpectRefusedUntilPutBack("c", foreign, Code::kFailedPrecondition, "cluster");
 }
 
+TEST_F(DiskState, DatabaseOfAnotherClusterIsRefusedWithoutTheIdentityFile) {
+  const Files foreign = DatabaseOfAnotherCluster();
+  StartCluster({"a", "b", "c"});
+  Write("x");
+  EXPECT_EQ(Text("c"), written_);
+  SetDatabase("c", foreign);
+  ASSERT_TRUE(std::filesystem::remove(Path("c/identity")));
+  const absl::Status started = TryStart("c");
+  EXPECT_TRUE(Fails(started.ok() ? WaitForError("c") : started, Code::kFailedPrecondition, "belong to cluster"));
+}
+
 TEST_F(DiskState, FailureDuringLoadIsRepairedByARestart) {
   StartCluster({"a", "b", "c"});
   WriteUntilCompacted("c");

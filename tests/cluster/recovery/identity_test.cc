@@ -205,6 +205,23 @@ TEST_F(ThreeDirectories, MissingAndWrongIdentityFilesAreRebuilt) {
   for (int node = 1; node <= 3; ++node) EXPECT_TRUE(Eventually([&] { return cluster_.Get(node, "k").status == 200; }));
 }
 
+// The node's own cluster is down, so no commit can tell it its cluster id again.
+TEST_F(ThreeDirectories, ANodeThatLostItsIdentityFileRejectsAnotherCluster) {
+  for (int node = 1; node <= 3; ++node) cluster_.Kill(node);
+  std::filesystem::remove(cluster_.DataDirectory(3) + "/identity");
+  cluster_.Start(3);
+  ASSERT_TRUE(Logs(3, "identity file rebuilt"));
+
+  TestCluster other(1);
+  other.Start(1);
+  ASSERT_TRUE(other.WaitForLeader());
+  ASSERT_TRUE(other.WaitForMembers());
+  const std::string member = cluster_.MemberJson(3);
+  ASSERT_TRUE(Eventually([&] { return other.Ask(1, "POST", "/api/cluster/members", member).status == 200; }));
+  EXPECT_TRUE(Logs(3, "an address belongs to another cluster")) << cluster_.ErrorOutput(3);
+  EXPECT_EQ(cluster_.Status(3).Field("commit_index"), "0") << cluster_.ErrorOutput(3);
+}
+
 TEST_F(ThreeDirectories, AnOldCopyLosesNoWriteAndIsAdmittedAgain) {
   const std::string copy = CopyNode3();
   cluster_.Kill(2);

@@ -39,6 +39,11 @@ Entry ClusterEntry(uint64_t index, const std::string& id) {
   return {.index = {index}, .term = {1}, .type = EntryType::kConfig, .data = Bytes(EncodeClusterId(id))};
 }
 
+Entry MembersEntry(uint64_t index) {
+  const Members members{.configuration = {.voters = {"node1", "node2"}}, .nodes = {{"node1", {}}, {"node2", {}}}};
+  return {.index = {index}, .term = {1}, .type = EntryType::kConfig, .data = Bytes(EncodeMembers(members))};
+}
+
 // ---- The directory --------------------------------------------------------------------------------------------------
 
 TEST(Directory, ANewDirectoryGetsAPermanentIncarnation) {
@@ -187,6 +192,32 @@ TEST(ClusterOfNode, TheFirstCommittedIdCounts) {
   EXPECT_EQ(identity->ClusterIdProposal(), std::nullopt);
 }
 
+TEST(ClusterOfNode, AnIdThatTheLogProvesCommittedCountsFromTheStart) {
+  for (const bool file_is_lost : {false, true}) {
+    FaultyFiles files;
+    ASSERT_TRUE(StartOn(files, "node1", Id(1), {ClusterEntry(1, Id(7)), MembersEntry(2), MembersEntry(3)}).ok());
+    if (file_is_lost) files.Put("d/identity", "{");
+    const auto identity = StartOn(files, "node1", Id(1));
+    ASSERT_TRUE(identity.ok()) << identity.status();
+    EXPECT_EQ(*ReadIdentity(files, "d"), (Identity{Id(7), "node1", Id(1)}));
+    EXPECT_TRUE(identity->CheckHeader("node2", {.cluster_id = Id(7)}).ok());
+    EXPECT_TRUE(IsPeerRejected(identity->CheckHeader("node2", {.cluster_id = Id(8)})));
+  }
+}
+
+// A later leader may replace all these entries, and commit another id.
+TEST(ClusterOfNode, AnIdThatMayBeUncommittedDoesNotCount) {
+  for (const Entries& log : {Entries{ClusterEntry(1, Id(7)), MembersEntry(2)},
+                             Entries{MembersEntry(1), ClusterEntry(2, Id(7)), MembersEntry(3)},
+                             Entries{ClusterEntry(1, Id(7)), ClusterEntry(2, Id(7)), MembersEntry(3)}}) {
+    FaultyFiles files;
+    ASSERT_TRUE(StartOn(files, "node1", Id(1), log).ok());
+    const auto identity = StartOn(files, "node1", Id(1));
+    ASSERT_TRUE(identity.ok()) << identity.status();
+    EXPECT_EQ(identity->cluster_id(), "");
+  }
+}
+
 TEST(ClusterOfNode, ALogWithAnotherClusterIdIsAnError) {
   FaultyFiles files;
   ASSERT_TRUE(StartOn(files, "node1", Id(1)).ok());
@@ -247,7 +278,7 @@ TEST_F(PeerIdentity, WithoutAClusterIdAPeerMustBeAMemberWithTheExpectedIncarnati
   EXPECT_THAT(Rejection("node4", {.to = "node1", .incarnation = Id(4)}), HasSubstr("sent no cluster id"));
 }
 
-// A peer whose identity file was rebuilt learns the cluster id only from a commit, which may need its own vote.
+// A peer may learn the cluster id only from a commit, which may need its own vote.
 TEST_F(PeerIdentity, AMemberThatOnlyTheUncommittedLogListsNeedsNoClusterId) {
   const Members members{.configuration = {.voters = {"node1"}}, .nodes = {{"node1", {}}}};
   ASSERT_TRUE(identity_->OnCommitted({{2}, {1}, EntryType::kConfig, Bytes(EncodeMembers(members))}).ok());
