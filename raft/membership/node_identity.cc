@@ -73,7 +73,7 @@ absl::Status NodeIdentity::CheckAgainstLog(Wal::OpenResult& opened, const std::s
     file_damage_ = absl::NotFoundError(IdentityPath(directory_) + " is missing");
   }
   if (absl::Status status = CheckNode(state.owner.node); !status.ok()) return status;
-  // A cluster id in the log proves nothing yet. Its entry may be uncommitted, and the identity file may have got the
+  // The cluster ids are not compared here. The log's entry may be uncommitted, and the identity file may have got the
   // committed id before the log was overwritten. OnCommitted compares the two.
   if (!in_file.empty() && !IsSameDirectory(in_file, state.owner.incarnation)) {
     return IdentityError(

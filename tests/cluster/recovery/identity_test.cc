@@ -207,6 +207,13 @@ TEST_F(ThreeDirectories, MissingAndWrongIdentityFilesAreRebuilt) {
 
 // The node's own cluster is down, so no commit can tell it its cluster id again.
 TEST_F(ThreeDirectories, ANodeThatLostItsIdentityFileRejectsAnotherCluster) {
+  // The restart leads to a second member list, which a new cluster may lack.
+  cluster_.Kill(3);
+  cluster_.Start(3);
+  ASSERT_TRUE(Eventually([&] {
+    const auto report = InspectDataDirectory(*NewPosixFileSystem(), cluster_.DataDirectory(3));
+    return report.ok() && report->members_in_log && report->members_in_log->nodes.at("node3").held.index > Index{};
+  }));
   for (int node = 1; node <= 3; ++node) cluster_.Kill(node);
   std::filesystem::remove(cluster_.DataDirectory(3) + "/identity");
   cluster_.Start(3);
