@@ -15,9 +15,9 @@
 #include <cstring>
 #include <filesystem>
 #include <future>
+#include <iterator>
 #include <map>
 #include <optional>
-#include <ranges>
 #include <set>
 #include <string>
 #include <thread>
@@ -108,8 +108,8 @@ class QueueEntry {
       if (own == keys->end()) return absl::NotFoundError(key() + " was deleted while it waited for the lock");
       if (own == keys->begin()) return absl::OkStatus();
       // The first key is the holder, and the last one is our predecessor.
-      const std::ranges::subrange earlier(keys->begin(), own);
-      const auto other = timed_out ? FindLive(earlier) : FindLive(earlier | std::views::reverse);
+      const auto other =
+          timed_out ? FindLive(keys->begin(), own) : FindLive(std::make_reverse_iterator(own), keys->rend());
       if (!other.ok()) return other.status();
       if (*other == nullptr) continue;  // our own key may have gone meanwhile
       if (timed_out) return Busy(**other);
@@ -162,13 +162,14 @@ class QueueEntry {
         absl::StrCat("the lock ", name_, " is held by ", value.empty() ? place.second : value));
   }
 
-  // Returns the first of `keys` that still exists and counts, or null. ReadQueue then skips those before it.
-  absl::StatusOr<const Keys::value_type*> FindLive(const auto& keys) {
-    for (const Keys::value_type& other : keys) {
-      const absl::StatusOr<bool> counts = client::HasLifetime(client_, other.first.second);
+  // Returns the first key of the range that still exists and counts, or null. ReadQueue then skips those before it.
+  template <class Iterator>
+  absl::StatusOr<const Keys::value_type*> FindLive(Iterator begin, Iterator end) {
+    for (Iterator other = begin; other != end; ++other) {
+      const absl::StatusOr<bool> counts = client::HasLifetime(client_, other->first.second);
       if (!counts.ok()) return counts.status();
-      if (*counts) return &other;
-      skipped_.insert(other.first);
+      if (*counts) return &*other;
+      skipped_.insert(other->first);
     }
     return nullptr;
   }

@@ -34,9 +34,9 @@ TEST(SlowDisk, AStallDuringTheOwnVoteDoesNotPostponeTheNextElectionForAsLong) {
   a.TimeOut();
   a.AnswerFrom("b", Granted(0));
   ASSERT_EQ(a.core().role(), Role::kCandidate);
-  a.AdvanceClock(1h);
+  a.AdvanceClock(std::chrono::hours(1));
   a.FinishWrites();
-  EXPECT_LT(a.until_deadline(), Limits().disk_timeout + 1s);
+  EXPECT_LT(a.until_deadline(), Limits().disk_timeout + milliseconds(1000));
 }
 
 TEST(SlowDisk, AVotersTimeoutStartsWhenItsVoteIsSent) {
