@@ -2,6 +2,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
+
 #include "chaos/checkers/surviving_data.h"
 #include "chaos/sim/settings.h"
 #include "chaos/sim/sim_cluster.h"
@@ -163,10 +165,12 @@ TEST(DiskApplication, LargeStateSurvivesAllFaults) {
     EXPECT_EQ(RunSimulation(sim::FactoryOf<CounterOnDisk<LargeCounter>>(), {.seed = seed}).violation, "") << seed;
 }
 
+// About one seed in 300 finds this, and any change to the node alters which ones do.
 TEST(DiskApplication, RandomFaultsFindSnapshotsThatFillTheDisk) {
   std::string violation;
-  for (uint64_t seed = 1; seed <= 300 && violation.empty(); ++seed) {
+  for (uint64_t seed = 1; seed <= 4000 && violation.empty(); ++seed) {
     Settings settings = SettingsOf(seed);
+    if (settings.snapshots.log_bytes == 0 || std::ranges::count(settings.faults, Fault::kDiskFull) == 0) continue;
     settings.snapshots.free_margin_bytes = 0;
     violation = RunSimulation(sim::FactoryOf<CounterOnDisk<LargeCounter>>(), {.seed = seed}, settings).violation;
   }
