@@ -4,6 +4,7 @@
 
 #include "raft/adapter/file_storage.h"
 #include "raft/env/posix_files.h"
+#include "raft/repair/directory_report.h"
 #include "tests/cluster/support/small_disk.h"
 #include "tests/library/cluster.h"
 #include "tests/support/disk_counter.h"
@@ -288,6 +289,20 @@ TEST_F(DiskState, DatabaseOfAnotherClusterIsRefusedWithoutTheIdentityFile) {
   ASSERT_TRUE(std::filesystem::remove(Path("c/identity")));
   const absl::Status started = TryStart("c");
   EXPECT_TRUE(Fails(started.ok() ? WaitForError("c") : started, Code::kFailedPrecondition, "belong to cluster"));
+}
+
+TEST_F(DiskState, DatabaseOfAnotherClusterIsRefusedIfOnlyTheLogHasTheClusterId) {
+  const Files foreign = DatabaseOfAnotherCluster();
+  StartCluster({"a", "b", "c"});
+  // The restart leads to a second member list, which proves that the id is committed.
+  Start("c");
+  ASSERT_TRUE(Eventually([&] {
+    const auto report = InspectDataDirectory(*NewPosixFileSystem(), Path("c"));
+    return report.ok() && report->members_in_log && report->members_in_log->nodes.at("c").held.index > Index{};
+  }));
+  Stop("c");
+  ASSERT_TRUE(std::filesystem::remove(Path("c/identity")));
+  ExpectRefusedUntilPutBack("c", foreign, Code::kFailedPrecondition, "belong to cluster");
 }
 
 TEST_F(DiskState, FailureDuringLoadIsRepairedByARestart) {
