@@ -12,6 +12,7 @@
 #include "absl/memory/memory.h"
 #include "absl/strings/str_cat.h"
 #include "transport/grpc/grpc_versions.h"
+#include "transport/grpc/tsan_annotations.h"
 
 namespace raftly {
 namespace {
@@ -31,15 +32,19 @@ std::vector<std::string> Strings(const std::vector<grpc::string_ref>& names) {
 // prove which node it is.
 class NodeIdentityVerifier : public tls::ExternalCertificateVerifier {
  public:
-  explicit NodeIdentityVerifier(NodeId node) : node_(std::move(node)) {}
+  explicit NodeIdentityVerifier(NodeId node) : node_(std::move(node)) { AnnotateHappensBefore(this); }
+  // gRPC owns the verifier. It calls it on any of its threads, and destroys it on any of them after the last call.
+  ~NodeIdentityVerifier() override { AnnotateHappensAfter(this); }
 
   bool Verify(tls::TlsCustomVerificationCheckRequest* request, std::function<void(grpc::Status)>,
               grpc::Status* sync_status) override {
+    AnnotateHappensAfter(this);
     const auto uris = Strings(request->uri_names());
     if (NodeIdFromUris(uris) != node_) {
       *sync_status = grpc::Status(grpc::StatusCode::UNAUTHENTICATED,
                                   absl::StrCat("the server's ", DescribeWrongCertificate(uris, node_)));
     }
+    AnnotateHappensBefore(this);
     return true;
   }
   void Cancel(tls::TlsCustomVerificationCheckRequest*) override {}
