@@ -33,7 +33,7 @@ std::vector<std::string> Strings(const std::vector<grpc::string_ref>& names) {
 class NodeIdentityVerifier : public tls::ExternalCertificateVerifier {
  public:
   explicit NodeIdentityVerifier(NodeId node) : node_(std::move(node)) { AnnotateHappensBefore(this); }
-  // gRPC owns the verifier. It calls it on any of its threads, and destroys it on any of them after the last call.
+  // gRPC owns the verifier, and may call or destroy it on any thread.
   ~NodeIdentityVerifier() override { AnnotateHappensAfter(this); }
 
   bool Verify(tls::TlsCustomVerificationCheckRequest* request, std::function<void(grpc::Status)>,
