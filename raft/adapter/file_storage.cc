@@ -1,5 +1,7 @@
 #include "raft/adapter/file_storage.h"
 
+#include <algorithm>
+#include <list>
 #include <utility>
 #include <vector>
 
@@ -8,7 +10,8 @@
 namespace raftly {
 namespace {
 
-// Keeps no file open between two calls, because a database may delete or rename its files without telling us.
+// Keeps a written file open until it is synced. If a write fails in the background, Linux remembers the error only
+// while the file is in its cache, and it may drop a closed file from there.
 class FileStorage : public Storage {
  public:
   FileStorage(std::shared_ptr<FileSystem> files, std::string directory, std::string shown_as)
@@ -39,44 +42,85 @@ class FileStorage : public Storage {
   }
 
   absl::Status Write(const std::string& name, uint64_t offset, std::string_view data) override {
-    const auto file = Open(name);
+    const absl::StatusOr<File*> file = Open(name);
     return file.ok() ? (*file)->WriteAt(offset, data) : file.status();
   }
 
   absl::Status Truncate(const std::string& name, uint64_t size) override {
-    const auto file = Open(name);
+    const absl::StatusOr<File*> file = Open(name);
     return file.ok() ? (*file)->Truncate(size) : file.status();
   }
 
   absl::Status Sync(const std::string& name) override {
     if (absl::Status exists = Read(name, 0, 1).status(); !exists.ok()) return exists;
-    const auto file = Open(name);
-    const absl::Status status = file.ok() ? (*file)->Sync() : file.status();
+    // One of the moved files may be this one. Others may be deleted, and keep their disk space until they are closed.
+    for (auto file = unsynced_.begin(); file != unsynced_.end();) file = HasMoved(*file) ? Retire(file) : ++file;
+    const absl::StatusOr<File*> file = Open(name);
+    absl::Status status = file.ok() ? (*file)->Sync() : file.status();
+    Close(name);
+    status.Update(retired_error_);
     return status.ok() ? files_->SyncDirectory(directory_) : status;
   }
 
   absl::Status Rename(const std::string& from, const std::string& to) override {
-    const absl::Status status = files_->Rename(PathOf(from), PathOf(to));
-    return status.ok() ? files_->SyncDirectory(directory_) : status;
+    if (absl::Status status = files_->Rename(PathOf(from), PathOf(to)); !status.ok()) return status;
+    if (from != to) Close(to);
+    if (const auto file = Find(from); file != unsynced_.end()) file->name = to;
+    return files_->SyncDirectory(directory_);
   }
 
   absl::Status Remove(const std::string& name) override {
-    const absl::Status status = files_->Remove(PathOf(name));
-    return status.ok() ? files_->SyncDirectory(directory_) : status;
+    if (absl::Status status = files_->Remove(PathOf(name)); !status.ok()) return status;
+    Close(name);
+    return files_->SyncDirectory(directory_);
   }
 
  private:
-  std::string PathOf(const std::string& name) const { return absl::StrCat(directory_, "/", name); }
+  struct UnsyncedFile {
+    std::string name;
+    std::unique_ptr<File> file;
+  };
+  using Position = std::list<UnsyncedFile>::iterator;
 
-  absl::StatusOr<std::unique_ptr<File>> Open(const std::string& name) {
+  std::string PathOf(const std::string& name) const { return absl::StrCat(directory_, "/", name); }
+  Position Find(const std::string& name) { return std::ranges::find(unsynced_, name, &UnsyncedFile::name); }
+
+  // A database may delete, rename or replace its files without telling us.
+  bool HasMoved(const UnsyncedFile& open) const { return absl::IsNotFound(open.file->CheckStillAt(PathOf(open.name))); }
+
+  absl::StatusOr<File*> Open(const std::string& name) {
     if (name.empty() || name.find('/') != name.npos)
       return absl::InvalidArgumentError(absl::StrCat("\"", name, "\" is not a file name"));
-    return files_->Open(PathOf(name));
+    if (const auto open = Find(name); open != unsynced_.end()) {
+      if (!HasMoved(*open)) {
+        unsynced_.splice(unsynced_.end(), unsynced_, open);
+        return open->file.get();
+      }
+      Retire(open);
+    }
+    if (unsynced_.size() == kMaxUnsyncedFiles) Retire(unsynced_.begin());
+    absl::StatusOr<std::unique_ptr<File>> file = files_->Open(PathOf(name));
+    if (!file.ok()) return file.status();
+    unsynced_.push_back({name, *std::move(file)});
+    return unsynced_.back().file.get();
+  }
+
+  void Close(const std::string& name) {
+    if (const auto open = Find(name); open != unsynced_.end()) unsynced_.erase(open);
+  }
+
+  // Syncs and closes a file although the application has not asked for it. Returns the position of the next one.
+  Position Retire(Position open) {
+    retired_error_.Update(open->file->Sync());
+    return unsynced_.erase(open);
   }
 
   const std::shared_ptr<FileSystem> files_;
   const std::string directory_;
   const std::string shown_as_;
+  std::list<UnsyncedFile> unsynced_;  // the most recently used file is the last one
+  // The first error of Retire. Every later Sync returns it, because we may not know the file's present name.
+  absl::Status retired_error_;
 };
 
 }  // namespace

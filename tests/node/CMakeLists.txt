@@ -17,5 +17,5 @@ raftly_test(node_parts_test
           repair/repair_server_test.cc state/result_digest_test.cc ../core/support/driver.cc ../core/support/notation.cc
   LIBS raftly_repair absl::strings)
 
-raftly_test(adapter_test SOURCES adapter_test.cc LIBS raftly_adapter raftly_sim_env)
+raftly_test(adapter_test SOURCES adapter_test.cc file_storage_test.cc LIBS raftly_adapter raftly_sim_env)
 raftly_test(overload_test SOURCES overload_test.cc LIBS raftly_transport raftly_node raftly_sim_env)
