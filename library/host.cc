@@ -144,6 +144,13 @@ NodeHost::NodeHost(const NodeOptions& options, const Logger& log, std::shared_pt
                                                                                  const std::string& why) {
     threads_.loop.Post([report, node, why] { report(node, why); });
   };
+  config.on_corrupt_message = [this, &log](const std::string& address) {
+    ++corrupt_messages_;
+    if (const auto suppressed_count = corrupt_message_lines_.Allow(SplitAddress(address).host, threads_.loop.Now())) {
+      log.Warn("corrupt message dropped: its checksum is wrong; check the network between the nodes",
+               WithSuppressedCount({{"from", address}}, *suppressed_count));
+    }
+  };
   transport_ = std::make_shared<GrpcTransport>(std::move(config));
 }
 

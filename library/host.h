@@ -2,12 +2,15 @@
 // build on them.
 #pragma once
 
+#include <atomic>
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <memory>
 #include <string>
 
 #include "library/logging/log.h"
+#include "library/logging/log_rate_limiter.h"
 #include "raft/env/files.h"
 #include "raft/env/node_threads.h"
 #include "raft/node/raft_node.h"
@@ -50,11 +53,15 @@ class NodeHost {
   // Requires: NodeOptions::transport was null.
   GrpcTransport& grpc() const { return static_cast<GrpcTransport&>(*transport_); }
   uint64_t seed() const { return seed_; }
+  // How many messages of peers were dropped because of their checksum. Thread-safe.
+  uint64_t corrupt_messages() const { return corrupt_messages_; }
 
  private:
   const uint64_t seed_;
   NodeThreads threads_;
   const std::shared_ptr<FileSystem> files_;
+  std::atomic<uint64_t> corrupt_messages_ = 0;
+  LogRateLimiter corrupt_message_lines_{std::chrono::minutes(1)};  // used only on the transport's thread
   std::shared_ptr<Transport> transport_;
 };
 

@@ -430,6 +430,7 @@ void RunningNode::Lead(Term term, std::stop_token lost) {
 
 void RunningNode::ReportMetrics() {
   std::map<std::string, double> metrics = counters_.Collect(status(), raft_->status());
+  metrics["raftly_corrupt_messages_total"] = static_cast<double>(host_.corrupt_messages());
   if (certificates_ != nullptr)
     metrics["raftly_certificate_expires_in_seconds"] =
         static_cast<double>(certificates_->expires_at_ms() - WallClockMs()) / 1000;

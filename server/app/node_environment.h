@@ -24,6 +24,7 @@ class NodeEnvironment {
   // not slow the node down.
   EventLoop& watch_loop() { return watch_loop_; }
   GrpcAcceptorStatus peer_port() const { return host_.grpc().acceptor_status(); }
+  uint64_t corrupt_messages() const { return host_.corrupt_messages(); }
   bool CheckConnection(const NodeId& peer) { return host_.grpc().CheckConnection(peer); }
   NetworkRules& rules() { return rules_; }
   const NetworkProxy& network() const { return network_; }

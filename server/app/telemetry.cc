@@ -58,6 +58,7 @@ Telemetry::Telemetry(const Options& options, const Logger& log, const NodeEnviro
                 .log_since_snapshot = [&replica] { return replica.node().status().log_since_snapshot; },
                 .memory = [&replica] { return replica.node().status().memory; },
                 .peer_port = [&environment] { return environment.peer_port(); },
+                .corrupt_messages = [&environment] { return environment.corrupt_messages(); },
                 .status = [&replica] { return replica.node().status(); },
                 .event_streams = [&api] { return api.event_streams(); },
                 .watchers = [&replica] { return replica.watch_hub().watchers(); },

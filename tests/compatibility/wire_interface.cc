@@ -10,6 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "raftly/advanced/check.h"
 #include "tests/compatibility/interface.h"
+#include "transport/grpc/message_checksums.h"
 #include "transport/grpc/wire.h"
 
 namespace raftly::compatibility {
@@ -123,6 +124,14 @@ void AddStreamMessages(Samples& samples) {
   samples.Record(failure);
 }
 
+std::string ChecksumSample() {
+  const grpc::ByteBuffer message = Serialized(Encode(VoteReply{.term = {7}, .granted = true}));
+  grpc::Slice bytes;
+  RAFTLY_CHECK(MessageChecksums(/*sends=*/true, {}).Add("PreVote", message).DumpToSingleSlice(&bytes).ok(),
+               "the sample must have bytes");
+  return absl::BytesToHexString(std::string(bytes.begin(), bytes.end()));
+}
+
 void AddFields(const google::protobuf::Descriptor& type, Facts& facts) {
   for (int i = 0; i < type.field_count(); ++i) {
     const google::protobuf::FieldDescriptor& field = *type.field(i);
@@ -141,6 +150,7 @@ Facts WireFacts() {
   AddStreamMessages(samples);
 
   Facts facts = samples.facts();
+  facts.insert("bytes of a reply to PreVote with its checksum: " + ChecksumSample());
   const google::protobuf::FileDescriptor& file = *pb::VoteRequest::descriptor()->file();
   for (int i = 0; i < file.message_type_count(); ++i) {
     RAFTLY_CHECK(samples.Covers(file.message_type(i)), "every message type needs a sample in wire_interface.cc");

@@ -1,8 +1,10 @@
-// The rows of docs/faults.md about files and directories, for a raftly::Node.
+// The rows of docs/faults.md about files, directories and corrupt messages, for a raftly::Node.
+#include <atomic>
 #include <filesystem>
 #include <set>
 
 #include "tests/library/cluster.h"
+#include "tests/support/frame_relay.h"
 
 namespace raftly::test {
 namespace {
@@ -93,6 +95,32 @@ TEST_P(NodeFaults, ANodeWhoseDirectoryVanishesStopsAndTheOthersGoOn) {
   std::filesystem::rename(Path("elsewhere"), Path(leader));
   Start(leader);
   EXPECT_EQ(Text(leader), written_);
+}
+
+using NetworkFaults = Cluster;
+
+TEST_F(NetworkFaults, CorruptMessagesAreCountedAndLoggedButNotStored) {
+  const auto counted = std::make_shared<std::atomic<double>>(0);
+  options("b").on_metrics = [counted](std::map<std::string, double> metrics) {
+    *counted = metrics["raftly_corrupt_messages_total"];
+  };
+  FrameRelay relay(std::stoi(address("b").substr(address("b").find(':') + 1)));
+  SetMembers({"a", "b"});
+  options("b").listen_address = address("b");
+  for (const char* id : {"a", "b"}) options(id).members["b"] = relay.address();
+  for (const char* id : {"a", "b"}) Start(id);
+  int corrupted = 0;
+  while (corrupted < 2) {
+    OnLeader([](Node& leader) {
+      return leader.status().id == "a" ? absl::OkStatus() : leader.TransferLeadership("a").status();
+    });
+    relay.Set(FrameRelay::Replacing("pay-100", "pay-900"));
+    Write("pay-100");
+    ASSERT_EQ(Text("b"), written_);
+    corrupted += relay.done();
+  }
+  EXPECT_TRUE(Eventually([&] { return *counted == 2; }));
+  EXPECT_TRUE(Eventually([&] { return Log("b").find("corrupt message dropped") != std::string::npos; }));
 }
 
 }  // namespace

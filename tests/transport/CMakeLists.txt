@@ -12,3 +12,6 @@ set_tests_properties(grpc_test PROPERTIES ENVIRONMENT TSAN_OPTIONS=ignore_nonins
 
 raftly_test(grpc_link_test SOURCES grpc_link_test.cc LIBS raftly_grpc raftly_link)
 set_tests_properties(grpc_link_test PROPERTIES ENVIRONMENT TSAN_OPTIONS=ignore_noninstrumented_modules=1)
+
+raftly_test(grpc_corruption_test SOURCES grpc_corruption_test.cc LIBS raftly_grpc raftly_proto_grpc)
+set_tests_properties(grpc_corruption_test PROPERTIES ENVIRONMENT TSAN_OPTIONS=ignore_noninstrumented_modules=1)

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "proto/raftly.grpc.pb.h"
 #include "tests/cluster/support/test_cluster.h"
 #include "tests/transport/inbox.h"
 #include "tests/transport/requests.h"

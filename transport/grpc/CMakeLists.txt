@@ -1,7 +1,7 @@
 # The transport for real networks.
 include(${PROJECT_SOURCE_DIR}/cmake/proto.cmake)
 
-add_library(raftly_grpc STATIC append_encoder.cc grpc_acceptor.cc grpc_credentials.cc grpc_errors.cc grpc_peer_stream.cc grpc_client.cc grpc_server.cc grpc_resolver.cc grpc_transport.cc grpc_versions.cc peer_probe.cc request_parser.cc wire.cc)
+add_library(raftly_grpc STATIC append_encoder.cc grpc_acceptor.cc grpc_credentials.cc grpc_errors.cc grpc_peer_stream.cc grpc_client.cc grpc_server.cc grpc_resolver.cc grpc_transport.cc grpc_versions.cc message_checksums.cc peer_probe.cc request_parser.cc wire.cc)
 if(RAFTLY_SANITIZE MATCHES thread)
   # tsan_grpc.cc overrides some libgrpc functions to prevent false ThreadSanitizer reports. --undefined forces the
   # linker to include these overrides, which it would otherwise drop as unused.

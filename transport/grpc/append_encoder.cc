@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/checksum.h"
 #include "transport/grpc/tsan_annotations.h"
 #include "transport/grpc/wire.h"
 
@@ -62,11 +63,16 @@ grpc::Slice Share(const Bytes& bytes) {
       owner);
 }
 
-EncodedEntries EncodeAll(const Entries& entries) {
+EncodedEntries EncodeAll(const Entries& entries, bool with_checksum) {
   EncodedEntries encoded;
   Writer writer;
+  const auto add = [&](const Bytes& bytes) {
+    encoded.slices.push_back(Share(bytes));
+    encoded.bytes += bytes.size();
+    if (with_checksum) encoded.checksum = Checksum(bytes.view(), encoded.checksum);
+  };
   const auto flush = [&] {
-    if (writer.size() > 0) encoded.slices.push_back(Share(Bytes(writer.Take())));
+    if (writer.size() > 0) add(Bytes(writer.Take()));
   };
   for (const Entry& entry : entries) {
     const auto type = static_cast<uint64_t>(static_cast<int64_t>(entry.type));  // an int32 is sign-extended on the wire
@@ -82,11 +88,10 @@ EncodedEntries EncodeAll(const Entries& entries) {
       writer.Append(entry.data.view());
     } else {
       flush();
-      encoded.slices.push_back(Share(entry.data));
+      add(entry.data);
     }
   }
   flush();
-  for (const grpc::Slice& slice : encoded.slices) encoded.bytes += slice.size();
   return encoded;
 }
 
@@ -99,7 +104,7 @@ EncodedEntries EntryEncoder::Encode(const Entries& entries) {
     MutexLock lock(mutex_);
     if (first_ == first && last_ == last) return encoded_;
   }
-  EncodedEntries encoded = EncodeAll(entries);
+  EncodedEntries encoded = EncodeAll(entries, with_checksums_);
   MutexLock lock(mutex_);
   first_ = first;
   last_ = last;

@@ -183,9 +183,12 @@ void GrpcAcceptor::CloseExpired(Time now) {
   }
 }
 
+std::string AddressOfGrpcPeer(const std::string& peer) {
+  return absl::StrReplaceAll(peer.substr(peer.find(':') + 1), {{"%5B", "["}, {"%5D", "]"}});
+}
+
 void GrpcAcceptor::Authenticate(const std::string& peer) {
-  // gRPC names a peer with a URI, such as "ipv4:10.0.0.7:40000" or "ipv6:%5Bfd00::7%5D:40000".
-  const Address from = SplitAddress(absl::StrReplaceAll(peer.substr(peer.find(':') + 1), {{"%5B", "["}, {"%5D", "]"}}));
+  const Address from = SplitAddress(AddressOfGrpcPeer(peer));
   const std::string ip = PlainIp(from.host);
   MutexLock lock(mutex_);
   std::erase_if(unauthenticated_, [&](const Connection& connection) {

@@ -43,6 +43,9 @@ struct GrpcAcceptorStatus {
   uint64_t evicted = 0;  // unauthenticated connections that were closed to make room for new ones
 };
 
+// gRPC names a peer with a URI, such as "ipv4:10.0.0.7:40000" or "ipv6:%5Bfd00::7%5D:40000". Returns its "host:port".
+std::string AddressOfGrpcPeer(const std::string& peer);
+
 class GrpcAcceptor {
  public:
   // Takes ownership of `fd`, a new connection to the socket `listener`. Runs on the acceptor's thread.

@@ -1,13 +1,15 @@
 #include "transport/grpc/grpc_client.h"
 
+#include <grpcpp/generic/generic_stub.h>
+
 #include <chrono>
-#include <tuple>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "transport/grpc/grpc_errors.h"
 #include "transport/grpc/grpc_limits.h"
 #include "transport/grpc/grpc_versions.h"
+#include "transport/grpc/request_parser.h"
 
 namespace raftly {
 namespace {
@@ -83,10 +85,24 @@ void GrpcClient::Connection::Close(const absl::Status& why) {
 // An RPC in progress that has one request and one response.
 class GrpcClient::OpenCall : public Completion {
  public:
-  OpenCall(GrpcClient& client, PeerPtr peer, ReplyFn done)
-      : client_(client), peer_(std::move(peer)), done_(std::move(done)) {}
+  OpenCall(GrpcClient& client, PeerPtr peer, std::string_view method, const google::protobuf::Message& request)
+      : client_(client),
+        peer_(std::move(peer)),
+        method_(method),
+        request_(client.checksums_.Add(method, Serialized(request))) {}
   virtual ~OpenCall() = default;
 
+  void Start(Channel channel, Duration timeout, ReplyFn done) {
+    done_ = std::move(done);
+    const auto whole = std::chrono::ceil<std::chrono::system_clock::duration>(timeout);
+    context_.set_deadline(std::chrono::system_clock::now() + whole);
+    client_.checksums_.Announce(context_);
+    reader_ =
+        grpc::GenericStub(peer_->connection(channel).channel)
+            .PrepareUnaryCall(&context_, std::string(kMethodPrefix).append(method_), request_, &client_.completions_);
+    reader_->StartCall();
+    reader_->Finish(&response_, &status_, AsTag());
+  }
   const Peer& peer() const { return *peer_; }
   bool AddressMayBeStale() const { return raftly::AddressMayBeStale(status_); }
   void OnDone(bool) override { client_.OnDone(this); }
@@ -95,14 +111,26 @@ class GrpcClient::OpenCall : public Completion {
     done_(stopping ? absl::StatusOr<Reply>(absl::CancelledError("the transport stopped")) : Result());
   }
 
- protected:
-  virtual absl::StatusOr<Reply> Result() = 0;
+ private:
+  virtual absl::StatusOr<Reply> DecodeResponse(grpc::ByteBuffer& bytes) const = 0;
+
+  absl::StatusOr<Reply> Result() {
+    absl::Status intact = client_.checksums_.VerifyStatus(status_, context_);
+    if (intact.ok() && status_.ok()) intact = client_.checksums_.VerifyReply(method_, response_, context_);
+    if (!intact.ok()) return absl::UnavailableError(absl::StrCat(peer_->name, ": ", intact.message()));
+    if (!status_.ok()) return FromGrpc(peer_->name, status_);
+    return DecodeResponse(response_);
+  }
 
   GrpcClient& client_;
   const PeerPtr peer_;
+  const std::string_view method_;
+  const grpc::ByteBuffer request_;
   grpc::ClientContext context_;
+  grpc::ByteBuffer response_;
   grpc::Status status_;
   ReplyFn done_;
+  std::unique_ptr<grpc::GenericClientAsyncResponseReader> reader_;
 };
 
 template <class Response>
@@ -110,37 +138,24 @@ class GrpcClient::TypedCall : public OpenCall {
  public:
   using OpenCall::OpenCall;
 
-  template <class Prepare>
-  void Start(Duration timeout, Prepare prepare) {
-    const auto whole = std::chrono::ceil<std::chrono::system_clock::duration>(timeout);
-    context_.set_deadline(std::chrono::system_clock::now() + whole);
-    reader_ = prepare(&context_);
-    reader_->StartCall();
-    reader_->Finish(&response_, &status_, AsTag());
-  }
-
- protected:
-  absl::StatusOr<Reply> Result() override {
-    if (!this->status_.ok()) return FromGrpc(peer().name, this->status_);
-    auto reply = Decode(std::move(response_));
+ private:
+  absl::StatusOr<Reply> DecodeResponse(grpc::ByteBuffer& bytes) const override {
+    Response response;
+    if (!ParseReply(bytes, response)) return absl::InternalError(peer().name + ": the reply cannot be parsed");
+    auto reply = Decode(std::move(response));
     if (!reply.ok()) return reply.status();
     return Reply(*std::move(reply));
   }
-
- private:
-  Response response_;
-  std::unique_ptr<grpc::ClientAsyncResponseReader<Response>> reader_;
 };
 
-GrpcClient::GrpcClient(const std::map<NodeId, std::string>& peers, Lookup lookup, grpc::CompletionQueue& completions,
-                       std::shared_ptr<PeerCredentials> credentials, std::chrono::milliseconds max_data_silence,
-                       std::chrono::milliseconds connect_timeout)
-    : completions_(completions),
-      credentials_(std::move(credentials)),
-      max_data_silence_(max_data_silence),
-      connect_timeout_(connect_timeout) {
+GrpcClient::GrpcClient(const GrpcTransportConfig& config, const std::map<NodeId, std::string>& peers,
+                       grpc::CompletionQueue& completions)
+    : config_(config),
+      completions_(completions),
+      checksums_(/*sends=*/config.credentials == nullptr, config.on_corrupt_message),
+      encoder_(checksums_.sends()) {
   resolver_ = std::make_unique<Resolver>(
-      std::map<NodeId, std::string>{}, std::move(lookup),
+      std::map<NodeId, std::string>{}, config.lookup,
       [this](const NodeId& id, const absl::StatusOr<std::string>& target) { OnResolved(id, target); });
   SetPeers(peers);
 }
@@ -189,14 +204,14 @@ void GrpcClient::Disconnect(const Peer& peer) {
 
 void GrpcClient::Connect(Peer& peer, const std::string& target) const {
   const auto credentials =
-      credentials_ == nullptr ? grpc::InsecureChannelCredentials() : credentials_->ForChannelTo(peer.id);
+      config_.credentials == nullptr ? grpc::InsecureChannelCredentials() : config_.credentials->ForChannelTo(peer.id);
   const auto connection = [&](const Keepalive& keepalive) {
     return std::make_unique<Connection>(
-        grpc::CreateCustomChannel(target, credentials, ChannelSettings(keepalive, connect_timeout_)));
+        grpc::CreateCustomChannel(target, credentials, ChannelSettings(keepalive, config_.connect_timeout)));
   };
   peer.target = target;
   peer.control = connection(kControlKeepalive);
-  peer.data = connection({.silence = max_data_silence_, .timeout = kDataKeepaliveTimeout});
+  peer.data = connection({.silence = config_.max_data_silence, .timeout = kDataKeepaliveTimeout});
 }
 
 void GrpcClient::OnResolved(const NodeId& id, const absl::StatusOr<std::string>& target) {
@@ -248,47 +263,16 @@ void GrpcClient::Call(const NodeId& to, const Request& request, Duration timeout
   }
   Gate::Pass pass(starting_);  // makes a concurrent Stop wait until this call has been started
   if (!pass) return done(absl::CancelledError("the transport has stopped"));
-  pb::RaftService::Stub& stub = peer->connection(ChannelOf(request)).stub;
   // Connect early, because this node will send entries if it wins an election.
   if (IsVoteOrIdentify(request)) peer->data->ConnectNow();
-  if (const auto* vote = std::get_if<VoteRequest>(&request)) {
-    const auto message = Encode(*vote);
-    return Start<pb::VoteResponse>(peer, timeout, std::move(done), [&](grpc::ClientContext* context) {
-      return vote->pre_vote ? stub.PrepareAsyncPreVote(context, message, &completions_)
-                            : stub.PrepareAsyncRequestVote(context, message, &completions_);
-    });
+  std::unique_ptr<OpenCall> owned = NewCall(peer, request);
+  OpenCall* const call = owned.get();
+  if (call == nullptr) return CallOnStream(peer, request, timeout, std::move(done));
+  {
+    MutexLock lock(mutex_);
+    calls_.emplace(call, std::move(owned));
   }
-  if (const auto* identify = std::get_if<IdentifyRequest>(&request)) {
-    const auto message = Encode(*identify);
-    return Start<pb::IdentifyResponse>(peer, timeout, std::move(done), [&](grpc::ClientContext* context) {
-      return stub.PrepareAsyncIdentify(context, message, &completions_);
-    });
-  }
-  if (const auto* timeout_now = std::get_if<TimeoutNowRequest>(&request)) {
-    const auto message = Encode(*timeout_now);
-    return Start<pb::TimeoutNowResponse>(peer, timeout, std::move(done), [&](grpc::ClientContext* context) {
-      return stub.PrepareAsyncTimeoutNow(context, message, &completions_);
-    });
-  }
-  if (const auto* entries = std::get_if<FetchEntriesRequest>(&request)) {
-    const auto message = Encode(*entries);
-    return Start<pb::FetchEntriesResponse>(peer, timeout, std::move(done), [&](grpc::ClientContext* context) {
-      return stub.PrepareAsyncFetchEntries(context, message, &completions_);
-    });
-  }
-  if (const auto* chunk = std::get_if<FetchSnapshotRequest>(&request)) {
-    const auto message = Encode(*chunk);
-    return Start<pb::FetchSnapshotResponse>(peer, timeout, std::move(done), [&](grpc::ClientContext* context) {
-      return stub.PrepareAsyncFetchSnapshot(context, message, &completions_);
-    });
-  }
-  if (const auto* join = std::get_if<JoinRequest>(&request)) {
-    const auto message = Encode(*join);
-    return Start<pb::JoinResponse>(peer, timeout, std::move(done), [&](grpc::ClientContext* context) {
-      return stub.PrepareAsyncJoin(context, message, &completions_);
-    });
-  }
-  CallOnStream(peer, request, timeout, std::move(done));
+  call->Start(ChannelOf(request), timeout, std::move(done));
 }
 
 // ---- Streams -------------------------------------------------------------------------------------------------------
@@ -297,17 +281,17 @@ void GrpcClient::CallOnStream(const PeerPtr& peer, const Request& request, Durat
   const Channel channel = ChannelOf(request);
   if (const auto* append = std::get_if<AppendRequest>(&request)) {
     const EncodedEntries entries = encoder_.Encode(append->entries);
-    const auto encode = [&](uint64_t number, bool alone) { return EncodeReplicate(number, *append, entries, alone); };
+    const auto encode = [&](uint64_t number, bool alone) {
+      return checksums_.Add(kReplicate, EncodeReplicate(number, *append, entries, alone),
+                            {entries.bytes, entries.checksum});
+    };
     return SendOnStream(peer, channel, {.encode = encode, .bytes = entries.bytes}, timeout, std::move(done));
   }
   pb::ReplicateRequest message;
   EncodeRequest(request, message);
   const auto encode = [&](uint64_t number, bool /*alone*/) {
     message.set_number(number);
-    grpc_slice bytes = grpc_slice_malloc(message.ByteSizeLong());
-    std::ignore = message.SerializeWithCachedSizesToArray(GRPC_SLICE_START_PTR(bytes));
-    const grpc::Slice slice(bytes, grpc::Slice::STEAL_REF);
-    return grpc::ByteBuffer(&slice, 1);
+    return checksums_.Add(kReplicate, Serialized(message));
   };
   const PeerStream::Outgoing outgoing{
       .encode = encode, .bytes = message.ByteSizeLong(), .report_unsent = message.has_forward()};
@@ -332,7 +316,7 @@ absl::StatusOr<std::shared_ptr<PeerStream>> GrpcClient::StreamTo(const PeerPtr& 
   // We may be opening a new heartbeat stream (kControl) because the peer has restarted. Then the separate connection
   // for log entries is down too. Reconnect it now, so that the next entries need not wait.
   if (channel == Channel::kControl) peer->data->ConnectNow();
-  auto stream = std::make_shared<PeerStream>(peer->name);
+  auto stream = std::make_shared<PeerStream>(peer->name, checksums_, config_.max_stream_silence);
   connection.stream = stream;
   {
     MutexLock open(mutex_);
@@ -354,15 +338,22 @@ void GrpcClient::OnStreamEnded(const Peer& peer, Channel channel, const std::sha
 
 // ---- Calls ---------------------------------------------------------------------------------------------------------
 
-template <class Response, class Prepare>
-void GrpcClient::Start(PeerPtr peer, Duration timeout, ReplyFn done, Prepare prepare) {
-  auto owned = std::make_unique<TypedCall<Response>>(*this, std::move(peer), std::move(done));
-  TypedCall<Response>* call = owned.get();
-  {
-    MutexLock lock(mutex_);
-    calls_.emplace(call, std::move(owned));
+std::unique_ptr<GrpcClient::OpenCall> GrpcClient::NewCall(const PeerPtr& peer, const Request& request) {
+  if (const auto* vote = std::get_if<VoteRequest>(&request)) {
+    const char* const method = vote->pre_vote ? "PreVote" : "RequestVote";
+    return std::make_unique<TypedCall<pb::VoteResponse>>(*this, peer, method, Encode(*vote));
   }
-  call->Start(timeout, prepare);
+  if (const auto* identify = std::get_if<IdentifyRequest>(&request))
+    return std::make_unique<TypedCall<pb::IdentifyResponse>>(*this, peer, "Identify", Encode(*identify));
+  if (const auto* timeout_now = std::get_if<TimeoutNowRequest>(&request))
+    return std::make_unique<TypedCall<pb::TimeoutNowResponse>>(*this, peer, "TimeoutNow", Encode(*timeout_now));
+  if (const auto* entries = std::get_if<FetchEntriesRequest>(&request))
+    return std::make_unique<TypedCall<pb::FetchEntriesResponse>>(*this, peer, "FetchEntries", Encode(*entries));
+  if (const auto* chunk = std::get_if<FetchSnapshotRequest>(&request))
+    return std::make_unique<TypedCall<pb::FetchSnapshotResponse>>(*this, peer, "FetchSnapshot", Encode(*chunk));
+  if (const auto* join = std::get_if<JoinRequest>(&request))
+    return std::make_unique<TypedCall<pb::JoinResponse>>(*this, peer, "Join", Encode(*join));
+  return nullptr;
 }
 
 void GrpcClient::OnDone(OpenCall* call) {

@@ -10,16 +10,18 @@
 #include <memory>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "base/mutex.h"
-#include "proto/raftly.grpc.pb.h"
 #include "raftly/advanced/transport.h"
 #include "transport/gate.h"
 #include "transport/grpc/append_encoder.h"
 #include "transport/grpc/grpc_credentials.h"
 #include "transport/grpc/grpc_peer_stream.h"
 #include "transport/grpc/grpc_resolver.h"
+#include "transport/grpc/grpc_transport.h"
+#include "transport/grpc/message_checksums.h"
 #include "transport/grpc/wire.h"
 
 namespace raftly {
@@ -27,10 +29,9 @@ namespace raftly {
 class GrpcClient {
  public:
   // Until Stop has returned, another thread must poll `completions` and call Completion::OnDone for each event.
-  // Connections to peers are not encrypted if `credentials` is null.
-  GrpcClient(const std::map<NodeId, std::string>& peers, Lookup lookup, grpc::CompletionQueue& completions,
-             std::shared_ptr<PeerCredentials> credentials, std::chrono::milliseconds max_data_silence,
-             std::chrono::milliseconds connect_timeout);
+  // `config` must outlive the client. `peers` replaces the peers in it.
+  GrpcClient(const GrpcTransportConfig& config, const std::map<NodeId, std::string>& peers,
+             grpc::CompletionQueue& completions);
   // Calls Stop.
   ~GrpcClient();
 
@@ -53,7 +54,7 @@ class GrpcClient {
  private:
   // One TCP connection to a peer, and the long-lived request stream that runs over it. gRPC reconnects automatically.
   struct Connection {
-    explicit Connection(std::shared_ptr<grpc::Channel> to_peer) : channel(std::move(to_peer)), stub(channel) {}
+    explicit Connection(std::shared_ptr<grpc::Channel> to_peer) : channel(std::move(to_peer)) {}
     // Starts to connect now, without waiting for gRPC's reconnect backoff. Has no effect on a working connection.
     void ConnectNow() const;
     // Drops the reference to a finished stream, so that the next message opens a new one.
@@ -63,7 +64,6 @@ class GrpcClient {
     void Close(const absl::Status& why);
 
     const std::shared_ptr<grpc::Channel> channel;
-    pb::RaftService::Stub stub;
     Mutex mutex;
     std::shared_ptr<PeerStream> stream ABSL_GUARDED_BY(mutex);  // null: no stream is open
     absl::Status closed ABSL_GUARDED_BY(mutex);                 // the error passed to Close(); OK before that
@@ -95,8 +95,8 @@ class GrpcClient {
   absl::StatusOr<std::shared_ptr<PeerStream>> StreamTo(const PeerPtr& peer, Channel channel);
   void OnStreamEnded(const Peer& peer, Channel channel, const std::shared_ptr<PeerStream>& stream,
                      const grpc::Status& why);
-  template <class Response, class Prepare>
-  void Start(PeerPtr peer, Duration timeout, ReplyFn done, Prepare prepare);
+  // Returns null if the request is one that travels on a stream.
+  std::unique_ptr<OpenCall> NewCall(const PeerPtr& peer, const Request& request);
   void OnDone(OpenCall* call);
   void OnResolved(const NodeId& id, const absl::StatusOr<std::string>& target);
   PeerPtr Find(const NodeId& id);  // null if `id` is not a peer
@@ -105,10 +105,9 @@ class GrpcClient {
   // Creates the connections to the peer. `target` contains only numeric addresses, which the Resolver has looked up.
   void Connect(Peer& peer, const std::string& target) const;
 
+  const GrpcTransportConfig& config_;
   grpc::CompletionQueue& completions_;
-  const std::shared_ptr<PeerCredentials> credentials_;
-  const std::chrono::milliseconds max_data_silence_;
-  const std::chrono::milliseconds connect_timeout_;
+  const MessageChecksums checksums_;
   Gate starting_;  // keeps new gRPC calls from starting once Stop() has closed this gate
   Mutex mutex_;
   bool stopping_ ABSL_GUARDED_BY(mutex_) = false;

@@ -26,4 +26,10 @@ inline constexpr int kReadAheadBytes = 4 << 20;
 // long, so that a slow link is not mistaken for a dead one. At 100 KiB/s, the largest entry (3 MiB) takes 31 seconds.
 inline constexpr std::chrono::milliseconds kMaxDataSilence = std::chrono::seconds(60);
 
+// A flipped bit in the length of a message can make its receiver wait for bytes that never come, although the
+// connection works. So a stream is replaced if a request times out, and no response has arrived for this long, plus
+// the time that its largest request would take on the slowest link.
+inline constexpr std::chrono::milliseconds kMaxStreamSilence = std::chrono::seconds(10);
+inline constexpr size_t kSlowestLinkBytesPerSecond = 10 << 10;
+
 }  // namespace raftly

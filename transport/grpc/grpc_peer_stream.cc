@@ -7,6 +7,8 @@
 #include "absl/strings/str_cat.h"
 #include "base/clock.h"
 #include "transport/grpc/grpc_errors.h"
+#include "transport/grpc/grpc_limits.h"
+#include "transport/grpc/request_parser.h"
 
 namespace raftly {
 namespace {
@@ -26,8 +28,9 @@ void PeerStream::Open(const std::shared_ptr<grpc::Channel>& channel, grpc::Compl
   MutexLock lock(mutex_);
   on_end_ = std::move(on_end);
   completions_ = &completions;
-  grpc::TemplatedGenericStub<grpc::ByteBuffer, pb::ReplicateResponse> stub(channel);
-  stream_ = stub.PrepareCall(&context_, "/raftly.v1.RaftService/Replicate", completions_);
+  checksums_.Announce(context_);
+  stream_ =
+      grpc::GenericStub(channel).PrepareCall(&context_, std::string(kMethodPrefix).append(kReplicate), completions_);
   stream_->StartCall(starting_.Begin(shared_from_this()));
 }
 
@@ -45,6 +48,8 @@ bool PeerStream::Send(const Outgoing& message, Duration timeout, ReplyFn& done) 
       waiting_.emplace(number, PendingCall{deadline, send_by, std::move(done)});
       outgoing_.push_back({number, message.encode(number, /*alone=*/waiting_.size() == 1)});
       outgoing_bytes_ += outgoing_.back().bytes.Length();
+      largest_request_ = std::max(largest_request_, message.bytes);
+      silent_since_ = std::min(silent_since_, now);
       Arm();
       WriteNext();
       ResumeReading();
@@ -61,6 +66,11 @@ void PeerStream::Cancel(absl::Status why) {
   if (cancelled_.ok()) cancelled_ = std::move(why);
   context_.TryCancel();
   ResumeReading();
+}
+
+void PeerStream::CancelBecause(absl::string_view why) {
+  if (cancelled_.ok()) cancelled_ = absl::UnavailableError(absl::StrCat(peer_, ": ", why));
+  context_.TryCancel();
 }
 
 void PeerStream::WriteNext() {
@@ -81,7 +91,7 @@ void PeerStream::OnStarted(bool ok) {
   MutexLock lock(mutex_);
   if (!ok) return Finish();
   started_ = true;
-  stream_->Read(&response_, reading_.Begin(shared_from_this()));
+  stream_->Read(&response_bytes_, reading_.Begin(shared_from_this()));
   WriteNext();
 }
 
@@ -94,9 +104,13 @@ void PeerStream::OnWritten(bool ok) {
 void PeerStream::OnRead(bool ok) {
   ReplyFn done;
   absl::StatusOr<Reply> reply = absl::UnknownError("");
+  const absl::Status parsed = ok ? ParseResponse() : absl::OkStatus();
   {
     MutexLock lock(mutex_);
-    if (!ok) return Finish();
+    // We cannot tell which request an unreadable response answers, nor where the next response begins.
+    if (!parsed.ok()) CancelBecause(parsed.message());
+    if (!ok || !parsed.ok()) return Finish();
+    silent_since_ = kNever;
     const auto found = waiting_.find(response_.number());
     if (found != waiting_.end()) {
       done = std::move(found->second.done);
@@ -106,13 +120,21 @@ void PeerStream::OnRead(bool ok) {
     // Write before reading (docs/decisions/consensus/0002-streams-for-appends.md). Only a read notices the end of the
     // stream, so the alarm ends the pause too.
     read_postponed_ = response_.has_append() && waiting_.empty() && armed_for_ != kNever && cancelled_.ok();
-    if (!read_postponed_) stream_->Read(&response_, reading_.Begin(shared_from_this()));
+    if (!read_postponed_) stream_->Read(&response_bytes_, reading_.Begin(shared_from_this()));
   }
   if (done) done(std::move(reply));
 }
 
 void PeerStream::ResumeReading() {
-  if (std::exchange(read_postponed_, false)) stream_->Read(&response_, reading_.Begin(shared_from_this()));
+  if (std::exchange(read_postponed_, false)) stream_->Read(&response_bytes_, reading_.Begin(shared_from_this()));
+}
+
+absl::Status PeerStream::ParseResponse() {
+  absl::Status status = checksums_.VerifyReply(kReplicate, response_bytes_, context_);
+  if (status.ok() && !ParseReply(response_bytes_, response_))
+    status = absl::InternalError("the reply cannot be parsed");
+  response_bytes_.Clear();
+  return status;
 }
 
 absl::StatusOr<Reply> PeerStream::DecodeResponse(pb::ReplicateResponse& response) const {
@@ -154,6 +176,8 @@ void PeerStream::OnAlarm(bool) {
       }
       it = next;
     }
+    const Duration limit = max_silence_ + std::chrono::seconds(largest_request_ / kSlowestLinkBytesPerSecond);
+    if (!late.empty() && silent_since_ <= now - limit) CancelBecause("no response before the timeout");
     Arm();
   }
   for (PendingCall& call : late)
@@ -176,8 +200,10 @@ void PeerStream::OnFinished(bool) {
     waiting.swap(waiting_);
     outgoing_.clear();
     alarm_.Cancel();
-    why = !cancelled_.ok() ? cancelled_ : FromGrpc(peer_, status_);
-    if (why.ok()) why = absl::UnavailableError(absl::StrCat(peer_, ": connection closed"));
+    // The status of a stream has no checksum. So we drop its code, which could claim that requests had no effect.
+    why = status_.ok() ? absl::UnavailableError(absl::StrCat(peer_, ": connection closed"))
+                       : absl::UnavailableError(FromGrpc(peer_, status_).message());
+    if (!cancelled_.ok()) why = cancelled_;
   }
   for (auto& [number, call] : waiting) call.Fail(why);
   // Call on_end_ and then destroy it. It may hold a shared_ptr to this stream, which would otherwise never be freed.

@@ -2,7 +2,7 @@
 // chunks, and a follower's ReadIndex requests and forwarded commands. Requests arrive in order. Each has a number, and
 // the response repeats it.
 //
-//   auto stream = std::make_shared<PeerStream>("node2 (10.0.0.2:7001)");
+//   auto stream = std::make_shared<PeerStream>("node2 (10.0.0.2:7001)", checksums, kMaxStreamSilence);
 //   stream->Open(channel, completions, on_end);
 //   stream->Send({.encode = ..., .bytes = 100}, timeout, done);
 //
@@ -23,12 +23,13 @@
 
 #include "absl/functional/any_invocable.h"
 #include "absl/functional/function_ref.h"
+#include "absl/strings/string_view.h"
 #include "base/mutex.h"
-#include "proto/raftly.grpc.pb.h"
 #include "raftly/advanced/messages.h"
 #include "raftly/advanced/transport.h"
 #include "raftly/time.h"
 #include "transport/grpc/completion.h"
+#include "transport/grpc/message_checksums.h"
 #include "transport/grpc/wire.h"
 
 namespace raftly {
@@ -40,7 +41,7 @@ absl::Status UnsentError(const absl::Status& why, bool report_unsent);
 class PeerStream : public std::enable_shared_from_this<PeerStream> {
  public:
   // A request to send. PeerStream::Send() gives it a number that is unique on this stream, and calls `encode` to
-  // serialize it. `alone` says that no other request is unanswered.
+  // serialize it with its checksum. `alone` says that no other request is unanswered.
   struct Outgoing {
     absl::FunctionRef<grpc::ByteBuffer(uint64_t number, bool alone)> encode;
     size_t bytes = 0;  // approximate size of the request
@@ -52,8 +53,9 @@ class PeerStream : public std::enable_shared_from_this<PeerStream> {
   // requests have failed, and the stream no longer uses the queue.
   using OnEnd = absl::AnyInvocable<void(const grpc::Status& why)>;
 
-  // `peer` is the peer's name for error messages.
-  explicit PeerStream(std::string peer) : peer_(std::move(peer)) {}
+  // `peer` is the peer's name for error messages. `checksums` must exist until the stream has ended.
+  PeerStream(std::string peer, const MessageChecksums& checksums, Duration max_silence)
+      : peer_(std::move(peer)), checksums_(checksums), max_silence_(max_silence) {}
 
   // Starts the stream. Call it exactly once. Another thread must poll the queue `completions` and call
   // Completion::OnDone for each event. Keep the queue open and polled until the callback `on_end` has run.
@@ -106,11 +108,15 @@ class PeerStream : public std::enable_shared_from_this<PeerStream> {
   void OnFinished(bool ok);
   void WriteNext() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void ResumeReading() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  absl::Status ParseResponse();
+  void CancelBecause(absl::string_view why) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void Finish() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void Arm() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   absl::StatusOr<Reply> DecodeResponse(pb::ReplicateResponse& response) const;
 
   const std::string peer_;
+  const MessageChecksums& checksums_;
+  const Duration max_silence_;  // see kMaxStreamSilence
   OnEnd on_end_;
 
   Operation starting_{&PeerStream::OnStarted};
@@ -120,7 +126,8 @@ class PeerStream : public std::enable_shared_from_this<PeerStream> {
   Operation finishing_{&PeerStream::OnFinished};
   grpc::CompletionQueue* completions_ = nullptr;
   grpc::ClientContext context_;
-  std::unique_ptr<grpc::ClientAsyncReaderWriter<grpc::ByteBuffer, pb::ReplicateResponse>> stream_;
+  std::unique_ptr<grpc::GenericClientAsyncReaderWriter> stream_;
+  grpc::ByteBuffer response_bytes_;
   pb::ReplicateResponse response_;
   grpc::Status status_;
 
@@ -135,6 +142,8 @@ class PeerStream : public std::enable_shared_from_this<PeerStream> {
   std::map<uint64_t, PendingCall> waiting_ ABSL_GUARDED_BY(mutex_);
   std::deque<Unsent> outgoing_ ABSL_GUARDED_BY(mutex_);
   size_t outgoing_bytes_ ABSL_GUARDED_BY(mutex_) = 0;
+  size_t largest_request_ ABSL_GUARDED_BY(mutex_) = 0;
+  Time silent_since_ ABSL_GUARDED_BY(mutex_) = kNever;  // when the first request after the last response was sent
   grpc::Alarm alarm_ ABSL_GUARDED_BY(mutex_);
   Time armed_for_ ABSL_GUARDED_BY(mutex_) = kNever;
 };

@@ -9,7 +9,7 @@
 #include <chrono>
 #include <deque>
 #include <optional>
-#include <tuple>
+#include <string_view>
 #include <type_traits>
 #include <utility>
 #include <variant>
@@ -67,13 +67,6 @@ bool IsReplyToMember(const absl::StatusOr<Reply>& reply) {
   return membership == nullptr || TermOfReply(*reply) != Term{} || !membership->voters.empty();
 }
 
-template <class Message>
-grpc::ByteBuffer Serialized(const Message& message) {
-  grpc::Slice slice(message.ByteSizeLong());
-  std::ignore = message.SerializeWithCachedSizesToArray(const_cast<uint8_t*>(slice.begin()));
-  return grpc::ByteBuffer(&slice, 1);
-}
-
 grpc::Status ToGrpc(const absl::Status& status) {
   // gRPC and Abseil use the same numbers for status codes.
   return grpc::Status(static_cast<grpc::StatusCode>(status.code()), std::string(status.message()));
@@ -108,13 +101,16 @@ class GrpcServer::Tag final : public Completion {
 // request. It is destroyed when the call and all its operations have ended.
 class GrpcServer::Incoming {
  public:
-  Incoming(GrpcServer& server, CallId id)
-      : received_(server, id, Tag::kReceived),
+  Incoming(GrpcServer& server, CallId id, std::string_view method)
+      : checksums_(server.checksums_),
+        method_(method),
+        received_(server, id, Tag::kReceived),
         read_(server, id, Tag::kRead),
         written_(server, id, Tag::kWritten),
         finished_(server, id, Tag::kFinished),
         over_(server, id, Tag::kOver) {
     context_.AsyncNotifyWhenDone(over_.AsTag());
+    checksums_.Announce(context_);
   }
   virtual ~Incoming() = default;
 
@@ -173,7 +169,19 @@ class GrpcServer::Incoming {
     return finished_.AsTag();
   }
 
+  // Parses the request in `bytes_`.
+  absl::Status Parse(google::protobuf::Message& request) {
+    const absl::Status intact = checksums_.VerifyRequest(method_, bytes_, context_);
+    return intact.ok() ? ParseRequest(bytes_, request) : intact;
+  }
+  grpc::ByteBuffer Serialize(const google::protobuf::Message& reply) const {
+    return checksums_.Add(method_, Serialized(reply));
+  }
+
+  const MessageChecksums& checksums_;
+  const std::string_view method_;
   grpc::ServerContext context_;
+  grpc::ByteBuffer bytes_;
   Tag received_;
   Tag read_;
   Tag written_;
@@ -184,20 +192,20 @@ class GrpcServer::Incoming {
 template <class Message, class Response>
 class GrpcServer::IncomingCall : public Incoming {
  public:
-  IncomingCall(GrpcServer& server, CallId id, AwaitMethod method, bool pre_vote)
-      : Incoming(server, id), method_(method), pre_vote_(pre_vote), writer_(&context_) {}
+  IncomingCall(GrpcServer& server, CallId id, AwaitMethod await, std::string_view method)
+      : Incoming(server, id, method), await_(await), writer_(&context_) {}
 
   void Await(Service& service, grpc::ServerCompletionQueue* queue) {
-    (service.*method_)(&this->context_, &bytes_, &writer_, queue, queue, this->received_.AsTag());
+    (service.*await_)(&this->context_, &bytes_, &writer_, queue, queue, this->received_.AsTag());
   }
-  void AwaitNext(GrpcServer& server) override { server.Await<IncomingCall>(method_, pre_vote_); }
+  void AwaitNext(GrpcServer& server) override { server.Await<IncomingCall>(await_, method_); }
 
   Numbered TakeRequest() override {
     Message message;
-    if (absl::Status status = ParseRequest(bytes_, message); !status.ok()) return {0, std::move(status)};
+    if (absl::Status status = Parse(message); !status.ok()) return {0, std::move(status)};
     if constexpr (std::is_same_v<Message, pb::VoteRequest>) {
       // A pre-vote arrives either through the PreVote method, or as a RequestVote with the field `pre_vote`.
-      if (pre_vote_) message.set_pre_vote(true);
+      if (method_ == "PreVote") message.set_pre_vote(true);
     }
     auto request = Decode(std::move(message));
     if (!request.ok()) return {0, request.status()};
@@ -205,17 +213,19 @@ class GrpcServer::IncomingCall : public Incoming {
   }
 
   void Answer(uint64_t, const absl::StatusOr<Reply>& reply) override {
-    if (!reply.ok()) return writer_.FinishWithError(ToGrpc(reply.status()), this->Finishing());
+    if (!reply.ok()) {
+      const grpc::Status error = ToGrpc(reply.status());
+      checksums_.AddToError(error, context_);
+      return writer_.FinishWithError(error, this->Finishing());
+    }
     using Value = typename decltype(Decode(std::declval<Response>()))::value_type;
     const auto* value = std::get_if<Value>(&*reply);
     RAFTLY_CHECK(value != nullptr, "the reply's type must match the request's");
-    writer_.Finish(Serialized(Encode(*value)), grpc::Status::OK, this->Finishing());
+    writer_.Finish(Serialize(Encode(*value)), grpc::Status::OK, this->Finishing());
   }
 
  private:
-  const AwaitMethod method_;
-  const bool pre_vote_;
-  grpc::ByteBuffer bytes_;
+  const AwaitMethod await_;
   grpc::ServerAsyncResponseWriter<grpc::ByteBuffer> writer_;
 };
 
@@ -226,7 +236,7 @@ class GrpcServer::IncomingStream : public Incoming {
   // flow control makes the sender wait.
   static constexpr size_t kMaxUnanswered = 256;
 
-  IncomingStream(GrpcServer& server, CallId id) : Incoming(server, id), stream_(&context_) {}
+  IncomingStream(GrpcServer& server, CallId id) : Incoming(server, id, kReplicate), stream_(&context_) {}
 
   void Await(Service& service, grpc::ServerCompletionQueue* queue) {
     service.RequestReplicate(&context_, &stream_, queue, queue, received_.AsTag());
@@ -245,13 +255,13 @@ class GrpcServer::IncomingStream : public Incoming {
   Numbered TakeRequest() override {
     ++unanswered_;
     pb::ReplicateRequest& message = *pb::ReplicateRequest::default_instance().New(&arena_);
-    const absl::Status parsed = ParseRequest(bytes_, message);
+    parsed_ = Parse(message);
     const uint64_t number = message.number();
     // Write before reading (docs/decisions/consensus/0002-streams-for-appends.md).
     read_postponed_ = message.alone();
     // The sender cannot match an error with its request if the number is lost, so the stream ends after that error.
-    no_more_ = !parsed.ok();
-    absl::StatusOr<Request> request = parsed.ok() ? DecodeRequest(message) : parsed;
+    no_more_ = !parsed_.ok();
+    absl::StatusOr<Request> request = parsed_.ok() ? DecodeRequest(message) : parsed_;
     arena_.Reset();
     if (request.ok()) {
       if (const auto* append = std::get_if<AppendRequest>(&*request)) leader_ = append->leader;
@@ -291,15 +301,15 @@ class GrpcServer::IncomingStream : public Incoming {
     if (writing) return;
     if (!outgoing_.empty()) {
       writing = true;
-      stream_.Write(Serialized(outgoing_.front()), written_.AsTag());
+      stream_.Write(Serialize(outgoing_.front()), written_.AsTag());
       outgoing_.pop_front();
     } else if (no_more_ && !answered) {
-      stream_.Finish(grpc::Status::OK, Finishing());
+      stream_.Finish(ToGrpc(parsed_), Finishing());
     }
   }
 
   google::protobuf::Arena arena_;  // holds the parsed request, which saves two allocations for each entry
-  grpc::ByteBuffer bytes_;
+  absl::Status parsed_;            // why the last request could not be read
   bool read_postponed_ = false;
   NodeId leader_;  // sender of the last append; empty before the first
   size_t unanswered_ = 0;
@@ -397,9 +407,10 @@ struct GrpcServer::Calls {
 };
 
 GrpcServer::GrpcServer(std::shared_ptr<PeerCredentials> credentials, OnPeerIdentityMismatch on_identity_mismatch,
-                       GrpcAcceptorConfig limits)
+                       GrpcAcceptorConfig limits, MessageChecksums::OnCorrupt on_corrupt_message)
     : credentials_(std::move(credentials)),
       on_identity_mismatch_(std::move(on_identity_mismatch)),
+      checksums_(/*sends=*/credentials_ == nullptr, std::move(on_corrupt_message)),
       acceptor_(std::move(limits)),
       calls_(std::make_shared<Calls>()) {}
 
@@ -439,15 +450,17 @@ absl::Status GrpcServer::Listen(const std::string& address) {
 void GrpcServer::AwaitEach() {
   using IncomingVote = IncomingCall<pb::VoteRequest, pb::VoteResponse>;
   for (int i = 0; i < kAwaitedPerMethod; ++i) {
-    Await<IncomingVote>(&Service::RequestRequestVote, /*pre_vote=*/false);
-    Await<IncomingVote>(&Service::RequestPreVote, /*pre_vote=*/true);
-    Await<IncomingCall<pb::AppendEntriesRequest, pb::AppendEntriesResponse>>(&Service::RequestAppendEntries, false);
-    Await<IncomingCall<pb::IdentifyRequest, pb::IdentifyResponse>>(&Service::RequestIdentify, false);
+    Await<IncomingVote>(&Service::RequestRequestVote, "RequestVote");
+    Await<IncomingVote>(&Service::RequestPreVote, "PreVote");
+    Await<IncomingCall<pb::AppendEntriesRequest, pb::AppendEntriesResponse>>(&Service::RequestAppendEntries,
+                                                                             "AppendEntries");
+    Await<IncomingCall<pb::IdentifyRequest, pb::IdentifyResponse>>(&Service::RequestIdentify, "Identify");
   }
-  Await<IncomingCall<pb::TimeoutNowRequest, pb::TimeoutNowResponse>>(&Service::RequestTimeoutNow, false);
-  Await<IncomingCall<pb::FetchEntriesRequest, pb::FetchEntriesResponse>>(&Service::RequestFetchEntries, false);
-  Await<IncomingCall<pb::FetchSnapshotRequest, pb::FetchSnapshotResponse>>(&Service::RequestFetchSnapshot, false);
-  Await<IncomingCall<pb::JoinRequest, pb::JoinResponse>>(&Service::RequestJoin, false);
+  Await<IncomingCall<pb::TimeoutNowRequest, pb::TimeoutNowResponse>>(&Service::RequestTimeoutNow, "TimeoutNow");
+  Await<IncomingCall<pb::FetchEntriesRequest, pb::FetchEntriesResponse>>(&Service::RequestFetchEntries, "FetchEntries");
+  Await<IncomingCall<pb::FetchSnapshotRequest, pb::FetchSnapshotResponse>>(&Service::RequestFetchSnapshot,
+                                                                           "FetchSnapshot");
+  Await<IncomingCall<pb::JoinRequest, pb::JoinResponse>>(&Service::RequestJoin, "Join");
   Await<IncomingStream>();
 }
 

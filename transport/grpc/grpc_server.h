@@ -14,6 +14,7 @@
 #include "raftly/advanced/transport.h"
 #include "transport/grpc/grpc_acceptor.h"
 #include "transport/grpc/grpc_credentials.h"
+#include "transport/grpc/message_checksums.h"
 #include "transport/grpc/wire.h"
 
 namespace raftly {
@@ -24,9 +25,9 @@ class GrpcServer {
   // message claims to be from.
   using OnPeerIdentityMismatch = std::function<void(const NodeId& claimed, const std::string& why)>;
 
-  // Accepts unencrypted connections if `credentials` is null. `on_identity_mismatch` runs on the server's thread.
-  explicit GrpcServer(std::shared_ptr<PeerCredentials> credentials = nullptr,
-                      OnPeerIdentityMismatch on_identity_mismatch = {}, GrpcAcceptorConfig limits = {});
+  // Accepts unencrypted connections if `credentials` is null. Both callbacks run on the server's thread.
+  GrpcServer(std::shared_ptr<PeerCredentials> credentials, OnPeerIdentityMismatch on_identity_mismatch,
+             GrpcAcceptorConfig limits, MessageChecksums::OnCorrupt on_corrupt_message);
   // Calls Stop.
   ~GrpcServer();
 
@@ -45,7 +46,7 @@ class GrpcServer {
   const GrpcAcceptor& acceptor() const { return acceptor_; }
 
  private:
-  // The service of raftly.proto. It passes messages as bytes, so that ParseRequest can limit their memory.
+  // The service of raftly.proto. It passes messages as bytes, so that we can verify them and limit their memory.
   using Rpc = pb::RaftService;
   using Service = Rpc::WithRawMethod_RequestVote<Rpc::WithRawMethod_PreVote<Rpc::WithRawMethod_AppendEntries<
       Rpc::WithRawMethod_Replicate<Rpc::WithRawMethod_TimeoutNow<Rpc::WithRawMethod_FetchEntries<
@@ -79,6 +80,7 @@ class GrpcServer {
 
   const std::shared_ptr<PeerCredentials> credentials_;
   const OnPeerIdentityMismatch on_identity_mismatch_;
+  const MessageChecksums checksums_;
   Service service_;
   std::unique_ptr<grpc::ServerCompletionQueue> completions_;
   std::unique_ptr<grpc::Server> server_;

@@ -12,7 +12,8 @@ namespace raftly {
 GrpcTransport::GrpcTransport(GrpcTransportConfig config)
     : config_(std::move(config)),
       peers_(config_.peers),
-      server_(std::make_unique<GrpcServer>(config_.credentials, config_.on_identity_mismatch, config_.acceptor)) {}
+      server_(std::make_unique<GrpcServer>(config_.credentials, config_.on_identity_mismatch, config_.acceptor,
+                                           config_.on_corrupt_message)) {}
 
 GrpcTransport::~GrpcTransport() { Stop(); }
 
@@ -20,8 +21,7 @@ absl::Status GrpcTransport::Start(Handler handler) {
   if (absl::Status status = server_->Listen(config_.listen_address); !status.ok()) return status;
   {
     MutexLock lock(mutex_);
-    client_ = std::make_unique<GrpcClient>(peers_, config_.lookup, server_->completions(), config_.credentials,
-                                           config_.max_data_silence, config_.connect_timeout);
+    client_ = std::make_unique<GrpcClient>(config_, peers_, server_->completions());
     started_ = client_.get();
   }
   GrpcServer::OnStreamBroken on_broken;

@@ -45,10 +45,14 @@ struct GrpcTransportConfig {
   GrpcAcceptorConfig acceptor = {};
   // The time limit of one attempt to connect, with all its handshakes. A short one ends a partition sooner.
   std::chrono::milliseconds connect_timeout = std::chrono::seconds(1);
+  // Called when a message from `address` is dropped because of its checksum. Runs on the transport's thread and must
+  // not block.
+  std::function<void(const std::string& address)> on_corrupt_message = {};
+  std::chrono::milliseconds max_stream_silence = kMaxStreamSilence;
 };
 
 // The errors of Call:
-// - Unavailable: the peer is down, or Start was not called yet
+// - Unavailable: the peer is down, a message was corrupted in transit, or Start was not called yet
 // - NotFound: the node is not a peer
 // - DeadlineExceeded: the peer did not respond in time
 // - Cancelled: the transport was stopped

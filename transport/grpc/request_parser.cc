@@ -66,4 +66,10 @@ absl::Status ParseRequest(grpc::ByteBuffer& bytes, google::protobuf::Message& me
   return status;
 }
 
+bool ParseReply(grpc::ByteBuffer& bytes, google::protobuf::Message& message) {
+  if (!bytes.Valid()) return false;
+  grpc::ProtoBufferReader reader(&bytes);
+  return message.ParseFromZeroCopyStream(&reader);
+}
+
 }  // namespace raftly

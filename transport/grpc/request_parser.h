@@ -1,4 +1,4 @@
-// Parses a request from an unknown sender with a limited amount of memory (grpc_limits.h).
+// Parses messages. A request comes from an unknown sender, so it gets a limited amount of memory (grpc_limits.h).
 #pragma once
 
 #include <google/protobuf/message.h>
@@ -10,5 +10,8 @@ namespace raftly {
 
 // Empties `bytes`. Returns ResourceExhausted if they have too many fields, and Internal if they are malformed.
 absl::Status ParseRequest(grpc::ByteBuffer& bytes, google::protobuf::Message& message);
+
+// Returns false if `bytes` are malformed, or hold no message.
+bool ParseReply(grpc::ByteBuffer& bytes, google::protobuf::Message& message);
 
 }  // namespace raftly

@@ -107,6 +107,11 @@ std::string Metrics::Render() const {
   if (config_.store) Append(all, StoreMetrics(config_.store()));
   if (config_.memory) AppendMemory(all, config_.memory());
   if (config_.peer_port) AppendPeerPort(all, config_.peer_port());
+  if (config_.corrupt_messages) {
+    all.push_back(CounterNow("raftly_corrupt_messages_total",
+                             "Messages of peers that were dropped because their checksum was wrong",
+                             static_cast<double>(config_.corrupt_messages())));
+  }
   if (config_.event_streams) {
     all.push_back(GaugeNow("raftly_event_streams", "Open event streams", static_cast<double>(config_.event_streams())));
   }

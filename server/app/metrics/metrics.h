@@ -39,6 +39,7 @@ struct MetricsConfig {
   std::function<uint64_t()> log_since_snapshot;
   std::function<MemoryUse()> memory = {};
   std::function<GrpcAcceptorStatus()> peer_port = {};
+  std::function<uint64_t()> corrupt_messages = {};
   std::function<NodeStatus()> status;
   std::function<size_t()> event_streams;
   std::function<size_t()> watchers;
