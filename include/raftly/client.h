@@ -271,7 +271,6 @@ class Client {
 
  private:
   friend class HeldLease::Impl;
-  friend absl::StatusOr<bool> HasLifetime(Client& client, const std::string& key);
   explicit Client(std::unique_ptr<Endpoints> endpoints, std::chrono::milliseconds deadline);
 
   absl::StatusOr<Lease> KeepAlive(uint64_t id, std::chrono::milliseconds deadline);

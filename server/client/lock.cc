@@ -18,7 +18,6 @@
 #include <iterator>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <thread>
 #include <tuple>
@@ -28,7 +27,6 @@
 #include "absl/strings/str_cat.h"
 #include "base/parse_number.h"
 #include "server/client/endpoints.h"
-#include "server/client/lifetime.h"
 #include "server/client/locked_command.h"
 
 namespace raftly {
@@ -104,16 +102,11 @@ class QueueEntry {
       const bool timed_out = timeout.stop_requested();
       const absl::StatusOr<Keys> keys = ReadQueue();
       if (!keys.ok()) return keys.status();
-      const auto own = keys->find({token_, key()});
-      if (own == keys->end()) return absl::NotFoundError(key() + " was deleted while it waited for the lock");
-      if (own == keys->begin()) return absl::OkStatus();
-      // The first key is the holder, and the last one is our predecessor.
-      const auto other =
-          timed_out ? FindLive(keys->begin(), own) : FindLive(std::make_reverse_iterator(own), keys->rend());
-      if (!other.ok()) return other.status();
-      if (*other == nullptr) continue;  // our own key may have gone meanwhile
-      if (timed_out) return Busy(**other);
-      absl::Status watched = AwaitChange((*other)->first.second, timeout.get_token());
+      const absl::StatusOr<Keys::const_iterator> own = FindOwn(*keys);
+      if (!own.ok()) return own.status();
+      if (*own == keys->begin()) return absl::OkStatus();
+      if (timed_out) return Busy(keys->begin()->second);
+      absl::Status watched = AwaitChange(std::prev(*own)->second.key, timeout.get_token());
       if (!watched.ok() && !absl::IsOutOfRange(watched) && !absl::IsCancelled(watched)) return watched;
     }
   }
@@ -129,8 +122,9 @@ class QueueEntry {
  private:
   // The version and the name of a key. The keys of one transaction have the same version.
   using Place = std::pair<uint64_t, std::string>;
-  using Keys = std::map<Place, std::string>;  // of the holder and the waiters, with their values
+  using Keys = std::map<Place, client::KeyValue>;
 
+  // Returns the keys that count, and our own in any case.
   absl::StatusOr<Keys> ReadQueue() {
     Keys keys;
     std::optional<uint64_t> index;
@@ -141,7 +135,7 @@ class QueueEntry {
       for (const client::KeyValue& found : page->keys) {
         // The keys of another lock NAME/part do not wait for this lock.
         if (found.key.find('/', prefix_.size()) != std::string::npos) continue;
-        if (Place place{found.version, found.key}; !skipped_.contains(place)) keys[place] = found.value;
+        if (found.lease != 0 || found.remaining || found.key == key()) keys[{found.version, found.key}] = found;
       }
       after = page->next;
     }
@@ -156,22 +150,21 @@ class QueueEntry {
         stop);
   }
 
-  absl::Status Busy(const Keys::value_type& holder) const {
-    const auto& [place, value] = holder;
-    return absl::AlreadyExistsError(
-        absl::StrCat("the lock ", name_, " is held by ", value.empty() ? place.second : value));
+  // Others skip a key that is listed without a lease, so its owner must not take the lock.
+  absl::StatusOr<Keys::const_iterator> FindOwn(const Keys& keys) const {
+    const auto own = std::ranges::find(keys, key(), [](const auto& one) { return one.second.key; });
+    if (own != keys.end() && own->second.lease == 0) {
+      return absl::NotFoundError(key() +
+                                 " is listed without a lease, so it has lost its place in the queue: it was "
+                                 "overwritten, or the server needs an upgrade");
+    }
+    if (own != keys.end() && own->second.version == token_) return own;
+    return absl::NotFoundError(key() + " was deleted while it waited for the lock");
   }
 
-  // Returns the first key of the range that still exists and counts, or null. ReadQueue then skips those before it.
-  template <class Iterator>
-  absl::StatusOr<const Keys::value_type*> FindLive(Iterator begin, Iterator end) {
-    for (Iterator other = begin; other != end; ++other) {
-      const absl::StatusOr<bool> counts = client::HasLifetime(client_, other->first.second);
-      if (!counts.ok()) return counts.status();
-      if (*counts) return &*other;
-      skipped_.insert(other->first);
-    }
-    return nullptr;
+  absl::Status Busy(const client::KeyValue& holder) const {
+    return absl::AlreadyExistsError(
+        absl::StrCat("the lock ", name_, " is held by ", holder.value.empty() ? holder.key : holder.value));
   }
 
   client::Client& client_;
@@ -179,7 +172,6 @@ class QueueEntry {
   const std::string prefix_;
   const uint64_t lease_;
   uint64_t token_ = 0;
-  std::set<Place> skipped_;
   uint64_t read_at_ = 0;  // the log index at which the last complete ReadQueue began
 };
 

@@ -11,7 +11,6 @@
 #include "base/net/tls_files.h"
 #include "base/utf8.h"
 #include "server/client/endpoints.h"
-#include "server/client/lifetime.h"
 #include "server/client/responses.h"
 #include "server/http/url.h"
 
@@ -119,16 +118,6 @@ absl::StatusOr<VersionedValue> Client::Get(const std::string& key, const ReadOpt
                         .version = ParseETag(answer->etag),
                         .lease = answer->lease,
                         .remaining = answer->remaining};
-}
-
-absl::StatusOr<bool> HasLifetime(Client& client, const std::string& key) {
-  const auto answer = client.endpoints_->Send({.target = KeyTarget(key)}, Clock::now() + client.deadline_);
-  if (!answer.ok()) return answer.status();
-  if (answer->status == 404) return false;
-  if (answer->status != 200) return Rejected(*answer);
-  const absl::StatusOr<KeyValue> found = ReadKey(answer->body);
-  if (!found.ok()) return found.status();
-  return found->lease != 0 || found->remaining.has_value();
 }
 
 absl::StatusOr<uint64_t> Client::Put(const std::string& key, const std::string& value, const WriteOptions& options) {

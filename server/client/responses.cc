@@ -129,11 +129,6 @@ bool IsUnknownPath(const Response& answer) {
   return document.object().Get<bool>("unknown_path", false);
 }
 
-absl::StatusOr<KeyValue> ReadKey(const std::string& body) {
-  JsonDocument document(body);
-  return Checked(document, KeyValueOf(document.object()));
-}
-
 absl::StatusOr<Page> ReadPage(const std::string& body) {
   JsonDocument document(body);
   const JsonObject object = document.object();

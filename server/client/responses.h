@@ -24,7 +24,6 @@ absl::Status AttachIdempotencyKey(absl::Status status, const std::string& key);
 // The following functions parse successful responses. If a field is missing or invalid, they return an Internal error
 // that names it.
 absl::StatusOr<VersionedValue> ReadValue(const Response& answer);  // parses the response to POST /keys/…
-absl::StatusOr<KeyValue> ReadKey(const std::string& body);         // GET /keys/…
 absl::StatusOr<Page> ReadPage(const std::string& body);            // GET /keys
 absl::StatusOr<TransactionResult> ReadTransactionResult(const std::string& body);
 absl::StatusOr<Lease> ReadLease(const std::string& body);

@@ -180,7 +180,20 @@ class LockTest(CommandTest):
         self.assertIsNone(narrow.get_lease(lease))
         self.assert_both_locks_wait(lambda: holder.revoke_lease(lease), address, made[1][0])
 
-    def test_holder_keeps_the_lock_if_only_a_read_in_json_shows_its_lease(self):
+    def test_waiter_whose_key_is_overwritten_has_lost_its_place(self):
+        with self.client.lock(self.name, ttl=600) as lock, ThreadPoolExecutor() as pool:
+            shell = self.locked("echo ran")
+            python = pool.submit(self.client.lock(self.name, ttl=600).__enter__)
+            self.assertTrue(eventually(lambda: len(self.stored()) == 3))
+            for key in self.stored().keys() - {lock.key}:
+                self.client.put(key, "")
+            self.client.delete(lock.key)
+            self.assertRaisesRegex(raftly.Error, "without a lease", python.result, TIMEOUT)
+        status, output = self.finish(shell)
+        self.assertEqual(status, 1, output)
+        self.assertIn("without a lease", output)
+
+    def test_nobody_gets_a_lock_through_a_server_that_lists_no_leases(self):
         def as_an_older_server():
             request = proxy.requests[-1]
             method, target, _ = request.line.split()
@@ -196,7 +209,13 @@ class LockTest(CommandTest):
         proxy = self.enterContext(ScriptedServer(as_an_older_server))
         lease = self.client.grant_lease(600)
         self.client.put(f"{self.name}/{lease}", "", lease=lease)
-        self.assert_both_locks_wait(lambda: self.client.revoke_lease(lease), proxy.address)
+        status, output = self.finish(self.locked("echo ran", "-wait", "0", address=proxy.address))
+        self.assertEqual(status, 1, output)
+        self.assertIn("the server needs an upgrade", output)
+        with raftly.Client([proxy.address], deadline=TIMEOUT) as client, mock.patch.object(client, "_await_change") as wait:
+            wait.side_effect = AssertionError("it waits")
+            self.assertRaisesRegex(raftly.Error, "the server needs an upgrade", client.lock(self.name, ttl=600).__enter__)
+        self.assertEqual(list(self.stored()), [f"{self.name}/{lease}"])
 
     def test_five_contenders_exclude_each_other_while_the_leader_is_killed(self):
         script = "mkdir inside || exit 9; echo $RAFTLY_LOCK_TOKEN; cat; rmdir inside"
@@ -423,7 +442,7 @@ class LockTest(CommandTest):
 
     def test_deleted_key_is_noticed_although_watches_fail(self):
         lease = raw_response(200, '{"id":7,"ttl_ms":600000}')
-        own = json.dumps({"key": f"{self.name}/7", "value": "", "version": 8})
+        own = json.dumps({"key": f"{self.name}/7", "value": "", "version": 8, "lease": 7})
         pages = [raw_response(200, f'{{"keys":[{keys}],"next":null,"index":9}}') for keys in (own, own, "")]
         refusal = raw_response(403)
         with ScriptedServer(lease, lease, raw_response(200, '{"version":8}', 'ETag: "8"\r\n'), pages[0], refusal,

@@ -797,29 +797,21 @@ class Client:
     def _await_turn(self, name: str, lock: HeldLock) -> int:
         """Returns a log index at which the lock's key was the first in the queue. A key with neither a lease nor a time
         to live does not count: a plain put or an import has left it, and it would never go away."""
-        skipped: Set[Tuple[int, str]] = set()
         while True:
             index, queue = self._read_queue(name)
-            if (lock.token, lock.key) not in queue:
+            own = queue.get(lock.key)
+            # Others skip a key that is listed without a lease, so its owner must not take the lock.
+            if own and not own.lease:
+                raise Error(f"{lock.key} is listed without a lease, so it has lost its place in the queue: "
+                            "it was overwritten, or the server needs an upgrade")
+            if not own or own.version != lock.token:
                 raise Error(f"{lock.key} was deleted while it waited for the lock")
-            earlier = [(version, key) for version, key in queue - skipped if version < lock.token]
+            earlier = [(found.version, found.key) for found in queue.values()
+                       if found.version < lock.token and (found.lease or found.remaining is not None)]
             if not earlier:
                 return index
-            # Read the queue again even if all these keys are skipped, because our own may have gone meanwhile.
-            for version, key in sorted(earlier, reverse=True):
-                if self._has_lifetime(key):
-                    with contextlib.suppress(Gone):
-                        self._await_change(key, index, threading.Event())
-                    break
-                skipped.add((version, key))
-
-    @_raises_only_error()
-    def _has_lifetime(self, key: str) -> bool:
-        """Whether the key exists, and has a lease or a time to live. A wrong "no" would give a lock to two callers. So
-        this reads the key as JSON: older servers show a key's lease neither in lists nor in the headers that get()
-        reads, and a token cannot look up the leases of others."""
-        answer = self._send("GET", _target(key))
-        return answer.status != 404 and not {"lease", "remaining_ms"}.isdisjoint(self._json(answer))
+            with contextlib.suppress(Gone):
+                self._await_change(max(earlier)[1], index, threading.Event())
 
     def _watch_lock(self, name: str, lock: HeldLock, index: int, started: threading.Event,
                     released: threading.Event) -> None:
@@ -832,22 +824,22 @@ class Client:
                 started.set()
                 with contextlib.suppress(Error):
                     index, queue = self._read_queue(name)
-                    if (lock.token, lock.key) not in queue:
+                    if lock.key not in queue or queue[lock.key].version != lock.token:
                         return
                 released.wait(_LOCK_REWATCH_PAUSE)
         finally:
             lock.lease._lost = True
             started.set()
 
-    def _read_queue(self, name: str) -> Tuple[int, Set[Tuple[int, str]]]:
-        """Returns the log index at which the reading began, and the versions and keys of the holder and the waiters."""
+    def _read_queue(self, name: str) -> Tuple[int, Dict[str, KeyValue]]:
+        """Returns the log index at which the reading began, and the keys of the queue by name."""
         prefix = name + "/"
         pages = [self.list(prefix, limit=1000, values=False)]
         while pages[-1].next is not None:
             pages.append(self.list(prefix, pages[-1].next, limit=1000, values=False))
         # The keys of another lock NAME/part do not wait for this lock.
         queued = (found for page in pages for found in page.keys if "/" not in found.key.removeprefix(prefix))
-        return pages[0].index, {(found.version, found.key) for found in queued}
+        return pages[0].index, {found.key: found for found in queued}
 
     @_raises_only_error()
     def _await_change(self, key: str, index: int, stop: threading.Event,

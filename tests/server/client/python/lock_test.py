@@ -108,8 +108,8 @@ class RealCluster(unittest.TestCase):
         block.__exit__(None, None, None)
 
 
-def listed(index, version=9):
-    page = {"keys": [{"key": "lock/7", "version": version}], "next": None, "index": index}
+def listed(index, version=9, lease=7):
+    page = {"keys": [{"key": "lock/7", "version": version, "lease": lease}], "next": None, "index": index}
     return raw_response(200, json.dumps(page))
 
 
@@ -140,6 +140,11 @@ class ScriptedCluster(unittest.TestCase):
             self.assertTrue(eventually(lambda: len(self.server.requests) == 8))
             self.assertIn("from=51", self.server.requests[-1].line)
             self.assertFalse(lock.may_be_lost)
+
+    def test_waiter_whose_key_is_listed_without_a_lease_fails_and_revokes_it(self):
+        with self.assertRaisesRegex(raftly.Error, "without a lease"), self.lock(listed(9, lease=0), REVOKED):
+            pass
+        self.assertEqual(self.server.requests[-1].line, "DELETE /api/leases/7 HTTP/1.1")
 
     def test_change_that_the_watch_has_missed_sets_the_flag(self):
         began = threading.Event()
