@@ -12,7 +12,7 @@ cd "$(dirname "$0")/.."
 build=build/fuzz
 max_input_bytes=1024
 max_files=60
-targets=(command experiment http json peers settings snapshot wal)
+targets=(command experiment http json node peers settings snapshot wal)
 
 # Make AddressSanitizer about 10% faster by shrinking its quarantine and not recording allocation stack traces. For a
 # full report of a failure, rerun the failing input without these options.

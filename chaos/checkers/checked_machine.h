@@ -43,6 +43,7 @@ class CheckedMachine : public RawStateMachine {
   std::optional<uint64_t> running_digest() const override { return machine_.running_digest(); }
   absl::StatusOr<std::optional<std::string>> Tick(Duration elapsed) const override;
   uint64_t memory_bytes() const override { return machine_.memory_bytes(); }
+  bool Understands(std::string_view command) const override { return machine_.Understands(command); }
   bool FreesSpace(std::string_view command) const override { return machine_.FreesSpace(command); }
   Format format() const override { return machine_.format(); }
   std::unique_ptr<StateExporter> Save() override;

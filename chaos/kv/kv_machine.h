@@ -28,6 +28,7 @@ class KvMachine : public RawStateMachine {
   Traits traits() const override { return store_.traits(); }
   uint64_t memory_bytes() const override { return store_.memory_bytes(); }
   std::optional<uint64_t> running_digest() const override { return store_.running_digest(); }
+  bool Understands(std::string_view command) const override { return store_.Understands(command); }
   bool FreesSpace(std::string_view command) const override { return store_.FreesSpace(command); }
   std::unique_ptr<StateExporter> Save() override { return store_.Save(); }
   std::unique_ptr<StateImporter> Load(uint32_t version, Index at) override { return store_.Load(version, at); }

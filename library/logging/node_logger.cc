@@ -205,6 +205,11 @@ void NodeLogger::On(const RequestMisdirected& event) {
              {{"peer", OrNone(event.from)}, {"reason", event.why}});
 }
 
+void NodeLogger::On(const EntryRejected& event) {
+  WarnRarely("entry rejected: this version cannot decode it", "entry " + event.leader,
+             {{"leader", event.leader}, {"index", std::to_string(event.index.value)}});
+}
+
 void NodeLogger::OnPeerIdentityMismatch(const NodeId& claimed, const std::string& why, Time now) {
   now_ = now;
   WarnRarely("unauthenticated message rejected: the sender's certificate names another node", "identity " + claimed,
@@ -315,10 +320,10 @@ void NodeLogger::On(const FatalError& event) {
   }
   if (IsUserCodeError(event.why))
     return log_.Error("the application has failed: the node stops", {{"reason", std::string(event.why.message())}});
-  const bool other_cluster = absl::IsFailedPrecondition(event.why);
-  log_.Error(other_cluster ? "data directory does not match this node, cluster or version: the node stops"
-                           : "disk failed or data is unreadable: the node stops",
-             {{"reason", event.why.ToString()}});
+  const bool mismatch = absl::IsFailedPrecondition(event.why) || absl::IsUnimplemented(event.why);
+  log_.Error(mismatch ? "data directory does not match this node, cluster or version: the node stops"
+                      : "disk failed or data is unreadable: the node stops",
+             {{"reason", event.why.ToString(absl::StatusToStringMode::kWithNoExtraData)}});
 }
 
 void NodeLogger::LogEvent(const ElectionStarted& event) {

@@ -46,6 +46,7 @@ class NodeLogger : public NodeObserver {
   void On(const RaftEvent& raft);
   void On(const CallFailed& event);
   void On(const RequestMisdirected& event);
+  void On(const EntryRejected& event);
   void On(const ClusterIdLearned& event);
   void On(const IdentityRebuilt& event);
   void On(const OldCopyFound& event);

@@ -132,6 +132,7 @@ class BaseAdapter : public Adapter {
 
   StateMachine& inner() const override { return *machine_; }
   Traits traits() const override { return {.verifies_state = false, .has_request_ids = true}; }
+  bool Understands(std::string_view command) const override { return !IsBrokenEnvelope(command); }
   Format format() const override { return {.name = application_, .version = 1}; }
   std::string Apply(const Entry& entry) override {
     std::string response;

@@ -26,6 +26,8 @@ std::string EncodeEnvelope(const Envelope& envelope) {
   return entry.append(envelope.command);
 }
 
+bool IsBrokenEnvelope(std::string_view entry) { return entry.starts_with(kMarker) && !DecodeEnvelope(entry); }
+
 std::optional<Envelope> DecodeEnvelope(std::string_view entry) {
   if (!entry.starts_with(kMarker) || entry.size() < kIdAt) return std::nullopt;
   const size_t id_size = GetBigEndian<uint32_t>(entry, kIdSizeAt);

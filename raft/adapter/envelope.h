@@ -27,7 +27,9 @@ struct Envelope {
 // Whether the command cannot be an entry by itself. An empty entry is a leader's no-op.
 bool NeedsEnvelope(const Envelope& envelope);
 std::string EncodeEnvelope(const Envelope& envelope);
-// Returns nullopt if `entry` is a plain command. The result points into `entry`.
+// Whether `entry` begins like an envelope, but is none.
+bool IsBrokenEnvelope(std::string_view entry);
+// Returns nullopt if `entry` is a plain command or a broken envelope. The result points into `entry`.
 std::optional<Envelope> DecodeEnvelope(std::string_view entry);
 
 enum class CommandOutcome : char { kExecuted = 'E', kResultDropped = 'D', kOtherTerm = 'T', kForgotten = 'F' };

@@ -12,6 +12,7 @@
 #include "base/json.h"
 #include "base/json_writer.h"
 #include "raft/repair/directory_report.h"
+#include "raft/state/applier.h"
 #include "raft/state/state_loader.h"
 #include "raft/storage/data_directory.h"
 #include "raft/storage/identity.h"
@@ -152,21 +153,6 @@ uint32_t BackupFingerprint(FileSystem& files, const std::string& path) {
   return bytes.ok() && decoder.Feed(*bytes, add).ok() ? sum : 0;
 }
 
-// Returns the position of the last entry that the backup contains.
-absl::StatusOr<LogPosition> LoadBackup(FileSystem& files, const std::string& path, RawStateMachine& machine) {
-  const absl::StatusOr<SnapshotHeader> header = ReadBackupHeader(files, path, machine.format());
-  if (!header.ok()) return header.status();
-  StateLoader loader(machine, machine.format(), header->last_included.index, path);
-  while (true) {
-    const absl::StatusOr<std::string> bytes = files.ReadPart(path, loader.size(), kCopyChunkBytes);
-    if (!bytes.ok()) return bytes.status();
-    if (bytes->empty()) break;
-    if (absl::Status status = loader.Feed(*bytes); !status.ok()) return status;
-  }
-  if (absl::Status status = loader.Finish().status(); !status.ok()) return status;
-  return header->last_included;
-}
-
 // Returns the newest intact snapshot that can bring `machine` forward, or null.
 const SnapshotReport* SnapshotToLoad(const DirectoryReport& report, const RawStateMachine& machine) {
   const Index stored = machine.stored() ? machine.stored()->position.index : Index{};
@@ -218,8 +204,8 @@ absl::Status CheckReplayable(const DirectoryReport& report, const RawStateMachin
 // Loads the newest intact snapshot unless `machine` has stored a newer state, and applies all later entries, committed
 // or not. Returns the position of the last one. Requires: CheckReplayable() has succeeded.
 absl::StatusOr<LogPosition> ReplayDirectory(const DirectoryReport& report, const SnapshotStore& store,
-                                            RawStateMachine& machine) {
-  const RecoveredState log = LogAfterState(report, machine);
+                                            RawStateMachine& machine, std::vector<Index>& left_out) {
+  RecoveredState log = LogAfterState(report, machine);
   if (const SnapshotReport* snapshot = SnapshotToLoad(report, machine)) {
     const Index index = snapshot->last_included.index;
     StateLoader loader(machine, machine.format(), index, store.PathOf(index));
@@ -228,7 +214,12 @@ absl::StatusOr<LogPosition> ReplayDirectory(const DirectoryReport& report, const
     if (!status.ok()) return status;
   }
   std::vector<std::string> results(machine.stored() ? kReplayBatchEntries : 1);
-  auto rest = std::span<const Entry>(log.entries).subspan(log.snapshot.index - log.base.index);
+  auto rest = std::span(log.entries).subspan(log.snapshot.index - log.base.index);
+  for (Entry& entry : rest) {
+    if (CanApply(machine, entry)) continue;
+    left_out.push_back(entry.index);
+    entry = {.index = entry.index, .term = entry.term};
+  }
   while (!rest.empty()) {
     const size_t count = std::min(rest.size(), results.size());
     const absl::Status status = machine.ApplyBatch(rest.first(count), std::span(results).first(count));
@@ -269,7 +260,7 @@ class Bootstrapper {
     if (status.ok()) status = MarkIncomplete(record);
     if (status.ok()) status = RemoveNodeFiles(files_, directory_);
     if (!status.ok()) return status;
-    const absl::StatusOr<LogPosition> last = LoadBackup(files_, backup, machine_);
+    const absl::StatusOr<LogPosition> last = state_.load ? state_.load() : LoadBackup(files_, backup, machine_);
     status = last.ok() ? Found(*last, record) : last.status();
     if (!status.ok()) return status;
     return Restored::kNow;
@@ -286,11 +277,13 @@ class Bootstrapper {
     if (!status.ok()) return status;
     if (HasJumped()) return ResumeAfterJump();
 
-    status = CheckReplayable(*report, machine_);
+    if (!state_.load) status = CheckReplayable(*report, machine_);
     // A state on disk is about to receive entries that may be uncommitted. It must never return to the old cluster.
     if (status.ok() && machine_.stored()) status = MarkIncomplete({});
     if (!status.ok()) return status;
-    const absl::StatusOr<LogPosition> last = ReplayDirectory(*report, SnapshotStore(files_, directory_), machine_);
+    const absl::StatusOr<LogPosition> last =
+        state_.load ? state_.load()
+                    : ReplayDirectory(*report, SnapshotStore(files_, directory_), machine_, plan_.left_out);
     if (!last.ok()) return last.status();
     plan_.last = *last;
     if (confirm) status = confirm(plan_);
@@ -592,6 +585,20 @@ absl::StatusOr<SnapshotHeader> ReadBackupHeader(FileSystem& files, const std::st
     return absl::FailedPreconditionError(absl::StrCat(path, ": ", status.message()));
   if (!decoder.header().has_state) return absl::DataLossError(path + ": holds no state; use a file from Node::Backup");
   return decoder.header();
+}
+
+absl::StatusOr<LogPosition> LoadBackup(FileSystem& files, const std::string& path, RawStateMachine& machine) {
+  const absl::StatusOr<SnapshotHeader> header = ReadBackupHeader(files, path, machine.format());
+  if (!header.ok()) return header.status();
+  StateLoader loader(machine, machine.format(), header->last_included.index, path);
+  while (true) {
+    const absl::StatusOr<std::string> bytes = files.ReadPart(path, loader.size(), kCopyChunkBytes);
+    if (!bytes.ok()) return bytes.status();
+    if (bytes->empty()) break;
+    if (absl::Status status = loader.Feed(*bytes); !status.ok()) return status;
+  }
+  if (absl::Status status = loader.Finish().status(); !status.ok()) return status;
+  return header->last_included;
 }
 
 }  // namespace offline

@@ -68,6 +68,7 @@ struct StoppedNode {
 struct Plan {
   std::map<NodeId, Member> members;  // the future members, with their addresses
   LogPosition last = {};             // ContinueAlone only: the last entry that the state contains
+  std::vector<Index> left_out = {};  // ContinueAlone only: the entries that this version cannot decode
   AddressChanges moved = {};         // ChangeAddresses only: how these addresses differ from those in the log
   bool is_done = false;              // The node is the only member already, or has these addresses already.
 };
@@ -81,6 +82,8 @@ struct State {
   std::function<absl::Status()> open = nullptr;  // opens the machine's files, if it has any
   // Returns bytes to append to the exported state, given the index of the first snapshot. May be null.
   std::function<std::string(Index)> end_of_state = nullptr;
+  // If set, loads the old data into `machine` in place of the operation, and returns the position of its last entry.
+  std::function<absl::StatusOr<LogPosition>()> load = nullptr;
 };
 
 // ---- Operations ----------------------------------------------------------------------------------------------------
@@ -92,7 +95,8 @@ struct State {
 absl::StatusOr<Restored> Restore(const StoppedNode& node, const State& state, const std::string& backup,
                                  const NewCluster& cluster, const Confirm& confirm = nullptr);
 // Treats the node's whole log as committed, because the old cluster may have acknowledged any of its entries to a
-// client. `confirm` does not run if an interrupted run cannot be undone any more.
+// client. Leaves out entries that this version cannot decode. `confirm` does not run if an interrupted run cannot be
+// undone any more.
 absl::Status ContinueAlone(const StoppedNode& node, const State& state, const NewCluster& cluster,
                            const Confirm& confirm = nullptr);
 // Bootstraps a cluster from a state on disk without a log. Fails with AlreadyExists if a node has run in the directory.
@@ -126,6 +130,8 @@ absl::Status MarkRestored(FileSystem& files, const std::string& directory, const
 // Fails with FailedPrecondition if a state machine of this format cannot load the backup.
 absl::StatusOr<SnapshotHeader> ReadBackupHeader(FileSystem& files, const std::string& path,
                                                 const RawStateMachine::Format& format);
+// Returns the position of the last entry that the backup contains.
+absl::StatusOr<LogPosition> LoadBackup(FileSystem& files, const std::string& path, RawStateMachine& machine);
 
 }  // namespace offline
 }  // namespace raftly

@@ -22,6 +22,9 @@
 
 namespace raftly {
 
+// Whether this version knows the entry's type, and `machine` its command. A new leader's entry has no command.
+bool CanApply(const RawStateMachine& machine, const Entry& entry);
+
 class Applier : public std::enable_shared_from_this<Applier> {
  public:
   // Maximum number of batches that wait for the state machine. More batches would need memory without being faster.
@@ -36,6 +39,9 @@ class Applier : public std::enable_shared_from_this<Applier> {
   // May be called from any thread.
   uint64_t memory_bytes() const { return state_machine_.memory_bytes(); }
   bool FreesSpace(std::string_view command) const { return state_machine_.FreesSpace(command); }
+  bool Understands(std::string_view command) const { return state_machine_.Understands(command); }
+  // Returns the first of `entries` for which CanApply is false, or null.
+  const Entry* FindUnknown(const Entries& entries) const;
 
   bool has_room() const { return queued_batches_ < kMaxBatches; }
   // Applies entries, and sends the results to the clients that wait for them. The entries must directly follow those of

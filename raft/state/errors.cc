@@ -13,6 +13,7 @@ constexpr char kMemoryFullPayload[] = "raftly/memory-full";
 constexpr char kSecondClusterPayload[] = "raftly/second-cluster";
 constexpr char kStorageLostPayload[] = "raftly/storage-lost";
 constexpr char kBeyondRepairPayload[] = "raftly/beyond-repair";
+constexpr char kUnknownEntryPayload[] = "raftly/unknown-entry";
 constexpr char kNewDirectoryPayload[] = "raftly/new-directory";
 
 absl::Status Marked(absl::Status status, const char* payload) {
@@ -65,6 +66,10 @@ absl::Status IllegalChangeError(const std::string& why) {
 }
 absl::Status UnsupportedError(const NodeId& node) {
   return absl::UnimplementedError(absl::StrCat(node, " does not support this command, or has not responded yet"));
+}
+
+absl::Status UnknownCommandError() {
+  return absl::UnimplementedError("the leader cannot decode this command; it may run an older version");
 }
 
 absl::Status QueueFullError() { return absl::ResourceExhaustedError("too many open requests; try again later"); }
@@ -135,6 +140,15 @@ absl::Status CorruptBeyondRepairError() {
 }
 
 bool IsCorruptBeyondRepair(const absl::Status& status) { return status.GetPayload(kBeyondRepairPayload).has_value(); }
+
+absl::Status UnknownEntryError(Index index) {
+  return Marked(
+      absl::UnimplementedError(absl::StrCat("this version cannot decode the committed entry at index ", index.value,
+                                            "; see docs/operations/recovery.md#an-unknown-entry")),
+      kUnknownEntryPayload);
+}
+
+bool IsUnknownEntry(const absl::Status& status) { return status.GetPayload(kUnknownEntryPayload).has_value(); }
 
 absl::Status PeerRejectedError(const std::string& why) { return absl::FailedPreconditionError(why); }
 

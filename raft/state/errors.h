@@ -39,6 +39,7 @@ absl::Status TransferFailedError();
 absl::Status MembershipChangesDisabledError();
 absl::Status IllegalChangeError(const std::string& why = {});
 absl::Status UnsupportedError(const NodeId& node);
+absl::Status UnknownCommandError();
 absl::Status TransferInProgressError();
 absl::Status DiskFullError(const std::string& message = "the disk is full");
 absl::Status MemoryFullError(const NodeId& node, uint64_t limit);
@@ -63,6 +64,10 @@ bool IsStorageLost(const absl::Status& status);
 // The fatal error of a node whose state is corrupt, and which no other node can send a snapshot.
 absl::Status CorruptBeyondRepairError();
 bool IsCorruptBeyondRepair(const absl::Status& status);
+
+// The fatal error of a node that cannot decode a committed entry.
+absl::Status UnknownEntryError(Index index);
+bool IsUnknownEntry(const absl::Status& status);
 
 absl::Status PeerRejectedError(const std::string& why);
 bool IsPeerRejected(const absl::Status& status);

@@ -34,6 +34,11 @@ struct RequestMisdirected {
   NodeId from;
   std::string why;
 };
+// This node has rejected an append, because it cannot decode the entry at `index`. On the event loop.
+struct EntryRejected {
+  NodeId leader;
+  Index index;
+};
 // On the event loop.
 struct ClusterIdLearned {
   std::string cluster_id;
@@ -189,8 +194,8 @@ struct FatalError {
   absl::Status why;
 };
 
-using NodeEvent = std::variant<RaftEvent, CallFailed, RequestMisdirected, ClusterIdLearned, IdentityRebuilt,
-                               OldCopyFound, DirectoryLost, BootstrapBlocked, LogSynced, BatchApplied,
+using NodeEvent = std::variant<RaftEvent, CallFailed, RequestMisdirected, EntryRejected, ClusterIdLearned,
+                               IdentityRebuilt, OldCopyFound, DirectoryLost, BootstrapBlocked, LogSynced, BatchApplied,
                                ProposalCompleted, ApplyStalled, ApplyLags, Overloaded, ApplyResumed, SnapshotAttempted,
                                StreamFailed, ApplyPaused, StateLoaded, SnapshotRejected, SnapshotDamaged, StateOutdated,
                                RepairEvent, Corruption, FilesReplaced, StatesDiffer, ScrubCompleted, FatalError>;

@@ -67,6 +67,7 @@ void FuzzCommand(std::string_view input) {
   for (uint64_t index = 1; index <= kMaxCommands; ++index) {
     const std::string data(bytes.Chunk());
     const Command command = DecodeCommand(data);
+    RAFTLY_CHECK(store.Understands(data) == (command.op != Op::kNoOp), "the check and the decoder disagree");
     CheckEncoding(command);
     const Entry entry{.index = {index}, .term = {1}, .data = Bytes(data)};
     const std::string outcome = store.Apply(entry);

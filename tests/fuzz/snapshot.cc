@@ -83,14 +83,10 @@ std::string StateOf(KvStore& store) {
 
 bool Load(KvStore& store, const std::vector<std::string>& blocks) {
   const auto writer = store.Load(kKvFormatVersion, Index{7});
-  for (const std::string& block : blocks) {
-    if (const absl::Status status = writer->Write(block); !status.ok()) {
-      RAFTLY_CHECK(absl::IsDataLoss(status), "the error for a corrupt state is not DataLoss");
-      return false;
-    }
-  }
+  for (const std::string& block : blocks)
+    RAFTLY_CHECK(writer->Write(block).ok(), "a state is rejected before its file is known to be intact");
   const absl::Status status = writer->Finish();
-  RAFTLY_CHECK(status.ok() || absl::IsDataLoss(status), "the error for a corrupt state is not DataLoss");
+  RAFTLY_CHECK(status.ok() || absl::IsUnimplemented(status), "an intact snapshot counts as corrupt");
   return status.ok();
 }
 

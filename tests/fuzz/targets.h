@@ -21,6 +21,8 @@ void FuzzHttp(std::string_view input);
 std::vector<std::string> HttpSeeds();
 void FuzzJson(std::string_view input);
 std::vector<std::string> JsonSeeds();
+void FuzzNode(std::string_view input);
+std::vector<std::string> NodeSeeds();
 void FuzzPeers(std::string_view input);
 std::vector<std::string> PeersSeeds();
 void FuzzSettings(std::string_view input);
@@ -41,6 +43,7 @@ inline constexpr Target kTargets[] = {
     {"experiment", FuzzExperiment, ExperimentSeeds},
     {"http", FuzzHttp, HttpSeeds},
     {"json", FuzzJson, JsonSeeds},
+    {"node", FuzzNode, NodeSeeds},
     {"peers", FuzzPeers, PeersSeeds},
     {"settings", FuzzSettings, SettingsSeeds},
     {"snapshot", FuzzSnapshot, SnapshotSeeds},

@@ -42,6 +42,14 @@ TEST(Adapter, ResponsesDependNeitherOnBatchesNorOnRestarts) {
   }
 }
 
+TEST(Adapter, UnderstandsEveryCommandButABrokenEnvelope) {
+  const auto adapter = OpenCounter(std::make_shared<SimDisk>(DiskSettings{}, 1));
+  const std::string entry = EncodeEnvelope({.command = "", .request_id = "0-a"});
+  EXPECT_TRUE(adapter->Understands(entry));
+  EXPECT_TRUE(adapter->Understands("\xff"));
+  for (size_t size = 2; size < entry.size(); ++size) EXPECT_FALSE(adapter->Understands(entry.substr(0, size))) << size;
+}
+
 // Returns results of which exactly two fit into the table.
 std::string LargeResult(int count) {
   return std::string(RequestTable::kResultBytes / 2, static_cast<char>('0' + count));

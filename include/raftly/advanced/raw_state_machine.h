@@ -40,8 +40,9 @@ class StateImporter {
   // Receives the next bytes of the snapshot's data, which may be split at any point. Returns DataLoss if the data is
   // invalid.
   virtual absl::Status Write(std::string_view bytes) = 0;
-  // Replaces the state machine's state with the received state. Returns DataLoss and changes nothing if the received
-  // state is incomplete.
+  // Replaces the state machine's state with the received state. All checksums of the snapshot have matched by now.
+  // Changes nothing if it returns an error: DataLoss if the snapshot should count as corrupt, or Unimplemented if this
+  // version cannot read it, which stops the node and leaves the file in place.
   virtual absl::Status Finish() = 0;
 };
 
@@ -59,9 +60,8 @@ class RawStateMachine {
   };
   virtual Traits traits() const { return {}; }
 
-  // Applies an entry and returns the result for the client that proposed it. Must be deterministic, and must leave the
-  // state unchanged if it does not understand the command. The node calls it once for every entry after the loaded
-  // snapshot, in log order, including configuration entries and no-ops.
+  // Applies an entry and returns the result for the client that proposed it. Must be deterministic. The node calls it
+  // once for every entry after the loaded snapshot, in log order, including configuration entries and no-ops.
   virtual std::string Apply(const Entry& entry) = 0;
   // Applies consecutive entries, and sets one result for each. An error stops the node. The node calls this method
   // instead of Apply. It passes more than one entry only if stored() has a value.
@@ -77,7 +77,10 @@ class RawStateMachine {
     return std::optional<std::string>();
   }
 
-  // Unlike the other methods, the next two are called from any thread and at any time.
+  // Unlike the other methods, the next three are called from any thread and at any time.
+  // Whether this version can decode `command`. The answer must not depend on the state. Leaders and followers keep any
+  // other command out of their logs, and a node stops if it finds one among its committed entries.
+  virtual bool Understands(std::string_view /*command*/) const { return true; }
   // Returns an estimate of the memory that the state needs, for NodeLimits::memory_bytes.
   virtual uint64_t memory_bytes() const { return 0; }
   // Whether `command`, which was proposed with Effect::kShrinksState, would delete something from the current state.

@@ -79,7 +79,9 @@ void VisitFields(MaybeConst<Command> auto& command, auto visit) {
 }
 
 // Converts values to the data of fields and back. A number has no leading zero bytes, and each item of a list follows
-// its size. Read() returns false if the data is malformed.
+// its size. Read() returns false if the data is malformed or has an unknown field. With `kSkipsValues`, it leaves the
+// values of keys empty, unless they are too long.
+template <bool kSkipsValues = false>
 struct Codec {
   template <class Number>
   requires std::is_scalar_v<Number>
@@ -142,8 +144,10 @@ struct Codec {
       data.remove_prefix(1);
       const auto field = TakeSized(data);
       if (!field) return false;
+      const bool skips = kSkipsValues && found == Tag::kValue && field->size() <= kMaxValueBytes;
+      valid = false;
       VisitFields(fields, [&](Tag tag, auto& value) {
-        if (tag == found) valid = Read(*field, value);
+        if (tag == found) valid = Read(skips ? "" : *field, value);
       });
     }
     return valid;
@@ -250,17 +254,22 @@ std::string EncodeCommand(const Command& command) {
   std::string out;
   out.reserve(command.key.size() + command.value.size() + command.idempotency_key.size() + 80);
   VisitFields(command, [&](Tag tag, const auto& value) {
-    if (tag != Tag::kFingerprint) return Codec::WriteField(out, tag, value);
+    if (tag != Tag::kFingerprint) return Codec<>::WriteField(out, tag, value);
     // The fingerprint covers the preceding fields, and so not the index: a process that repeats the write of another
     // one may know only its key.
-    if (!command.idempotency_key.empty()) Codec::WriteField(out, tag, FingerprintOf(out)[0]);
+    if (!command.idempotency_key.empty()) Codec<>::WriteField(out, tag, FingerprintOf(out)[0]);
   });
   return out;
 }
 
+bool IsValidCommand(std::string_view data) {
+  Command command;
+  return Codec</*kSkipsValues=*/true>::Read(data, command) && CheckCommand(command).ok();
+}
+
 Command DecodeCommand(std::string_view data) {
   Command command;
-  if (!Codec::Read(data, command) || !CheckCommand(command).ok()) return {};
+  if (!Codec<>::Read(data, command) || !CheckCommand(command).ok()) return {};
   return command;
 }
 

@@ -3,9 +3,9 @@
 //   command = field*
 //   field   = tag:1  size:4  data:size
 //
-// docs/formats.md lists the tags. A field that has its default value is left out, and one with an unknown tag is
-// skipped. Later versions of Raftly may add fields and commands, but may propose them only once every node supports
-// them (see RaftNode::Propose).
+// docs/formats.md lists the tags. A field that has its default value is left out. An unknown tag makes the command
+// invalid, so later versions of Raftly may propose new fields and commands only once every node supports them (see
+// RaftNode::Propose).
 #pragma once
 
 #include <cstddef>
@@ -78,7 +78,9 @@ absl::Status CheckValue(std::string_view value);
 absl::Status CheckCommand(const Command& command);
 
 std::string EncodeCommand(const Command& command);
-// Returns kNoOp if the data is malformed or fails CheckCommand, so that every node ignores such an entry.
+// Whether `data` is well-formed, has only known fields, and passes CheckCommand. Copies no values.
+bool IsValidCommand(std::string_view data);
+// Returns kNoOp unless IsValidCommand(data). Of such data, a node applies only the empty entry of a new leader.
 Command DecodeCommand(std::string_view data);
 
 }  // namespace raftly

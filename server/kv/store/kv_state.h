@@ -21,7 +21,10 @@
 namespace raftly {
 
 inline constexpr std::string_view kKvFormatName = "kv";
+// Any change to the layout of an item needs a new version.
 inline constexpr uint32_t kKvFormatVersion = 1;
+// A key with a later deadline is invalid. The replicated clock starts at 0, and needs 8,900 years to get here.
+inline constexpr uint64_t kMaxDeadlineMs = (uint64_t{1} << 48) - 1;
 
 enum class ItemType : uint8_t { kClock = 1, kLease, kKey, kRecord, kRecordValue, kTimestamp, kDropped };
 

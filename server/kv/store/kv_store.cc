@@ -59,6 +59,7 @@ struct KvStore::State {
     if (item.type() != ItemType::kKey) return idempotency.Load(item);
     if (!keys.Load(item)) return false;
     const auto& [key, value] = *keys.sorted().rbegin();
+    if (value.get().expires_ms > kMaxDeadlineMs) return false;
     if (value.get().expires_ms != 0) deadlines.emplace(value.get().expires_ms, key);
     const LeaseId lease = value.get().lease;
     if (!lease) return true;
@@ -130,18 +131,23 @@ class KvStore::Writer : public StateImporter {
  public:
   Writer(KvStore& store, Index at) : store_(store), at_(at), state_(std::make_shared<State>(store.early_drops_)) {}
 
+  // Leaves errors to Finish(). Until then, an invalid item may just be part of a corrupt file.
   absl::Status Write(std::string_view bytes) override {
-    while (const auto encoded = items_.Next(bytes)) {
+    while (const auto encoded = invalid_ ? std::nullopt : items_.Next(bytes)) {
       ItemDecoder item(*encoded);
-      if (state_->Load(item)) continue;
-      return absl::DataLossError(absl::StrCat("the state contains an item of type ", static_cast<int>(item.type()),
-                                              " that is invalid or out of order"));
+      if (!state_->Load(item)) invalid_ = item.type();
     }
     return absl::OkStatus();
   }
 
   absl::Status Finish() override {
-    if (items_.in_item()) return absl::DataLossError("the state ends in the middle of an item");
+    if (invalid_ || items_.in_item()) {
+      return absl::UnimplementedError(absl::StrCat(
+          "the snapshot of index ", at_.value, " is intact, but this version cannot read it: ",
+          invalid_ ? absl::StrCat("an item of type ", static_cast<int>(*invalid_), " is invalid or out of order")
+                   : "it ends in the middle of an item",
+          "; see docs/operations/upgrade.md"));
+    }
     store_.Replace(std::move(state_), at_);
     return absl::OkStatus();
   }
@@ -150,6 +156,7 @@ class KvStore::Writer : public StateImporter {
   KvStore& store_;
   const Index at_;
   ItemSplitter items_;
+  std::optional<ItemType> invalid_;  // the type of the first invalid item
   std::shared_ptr<State> state_;
 };
 
@@ -181,14 +188,17 @@ KvStore::KvStore(const Protections& protections, size_t change_bytes)
 KvStore::~KvStore() = default;
 
 std::string KvStore::Apply(const Entry& entry) {
-  Command command;
-  if (entry.type == EntryType::kNormal) command = DecodeCommand(entry.data.view());
-  Effects effects;
-  const WriteOutcome outcome = command.idempotency_key.empty() || !deduplication_
-                                   ? Execute(command, entry.index, effects)
-                                   : ExecuteOnce(command, entry.index, effects);
-  Commit(effects, entry.index);
+  const WriteOutcome outcome =
+      ApplyCommand(entry.type == EntryType::kNormal ? DecodeCommand(entry.data.view()) : Command(), entry.index);
   return outcome == WriteOutcome{.version = entry.index} ? std::string() : EncodeOutcome(outcome);
+}
+
+WriteOutcome KvStore::ApplyCommand(Command command, Index at) {
+  Effects effects;
+  WriteOutcome outcome = command.idempotency_key.empty() || !deduplication_ ? Execute(command, at, effects)
+                                                                            : ExecuteOnce(command, at, effects);
+  Commit(effects, at);
+  return outcome;
 }
 
 WriteOutcome KvStore::ExecuteOnce(Command& command, Index at, Effects& effects) {

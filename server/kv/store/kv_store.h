@@ -43,11 +43,15 @@ class KvStore : public RawStateMachine {
   // The RawStateMachine interface. Apply(), Save() and Load() all run on the same executor. Apply() returns an encoded
   // WriteOutcome.
   std::string Apply(const Entry& entry) override;
+  bool Understands(std::string_view command) const override { return IsValidCommand(command); }
   std::optional<uint64_t> running_digest() const override { return digest().hash; }
   Traits traits() const override { return {.is_quick = true}; }
   Format format() const override;
   std::unique_ptr<StateExporter> Save() override;
   std::unique_ptr<StateImporter> Load(uint32_t version, Index at) override;
+
+  // Applies a command that is decoded already, as the entry at `at`.
+  WriteOutcome ApplyCommand(Command command, Index at);
 
   struct KeyValue {
     std::string key;

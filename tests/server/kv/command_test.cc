@@ -60,6 +60,7 @@ TEST(Command, EveryFieldSurvivesTheEncoding) {
            {.op = Op::kClock, .tick = {0, 2, {.keys = 0, .ttl_ms = 4}}},
            {.op = Op::kClock, .tick = {1, 2, {}}},
            {.op = Op::kGrant, .ttl_ms = kMinTtlMs}}) {
+    EXPECT_TRUE(KvStore().Understands(EncodeCommand(command)));
     EXPECT_EQ(DecodeCommand(EncodeCommand(command)), command);
   }
 }
@@ -80,14 +81,7 @@ TEST(Command, FingerprintIdentifiesTheWriteButNotItsIndex) {
   }
 }
 
-TEST(Command, UnknownFieldsAreSkipped) {
-  EXPECT_EQ(DecodeCommand(FromHex("ff 00000002 0102") + EncodePut("k", "v")), (Command{Op::kPut, "k", "v"}));
-  const Command transaction =
-      DecodeCommand(FromHex("01 00000001 05  0a 0000000f 0000000b 02 00000001 6e  ff 00000000"));
-  EXPECT_EQ(transaction.transaction.then, (std::vector<Step>{{Step::Op::kGet, "n"}}));
-}
-
-TEST(Command, InvalidCommandIsANoOp) {
+TEST(Command, MalformedOrUnknownCommandIsInvalid) {
   const std::string put = EncodePut("k", "v");
   const auto transaction = [](const Step& step, size_t count = 1) {
     return EncodeCommand({.op = Op::kTransaction, .transaction = {.otherwise = std::vector(count, step)}});
@@ -95,6 +89,10 @@ TEST(Command, InvalidCommandIsANoOp) {
   for (const std::string& data : {std::string(),
                                   std::string("x"),
                                   put + '\x03',
+                                  FromHex("ff 00000002 0102") + put,
+                                  put + FromHex("0c 00000001 01"),
+                                  FromHex("01 00000001 05  0a 0000000f 0000000b 02 00000001 6e  ff 00000000"),
+                                  FromHex("01 00000001 05  09 0000000f 0000000b 02 00000001 6e  03 00000000"),
                                   put.substr(0, put.size() - 1),
                                   put + FromHex("01 00000001 0a"),
                                   put + FromHex("01 00000002 0101"),
@@ -112,6 +110,7 @@ TEST(Command, InvalidCommandIsANoOp) {
                                   transaction({Step::Op::kGet, "\xFF"}),
                                   transaction({static_cast<Step::Op>(5), "k"}),
                                   transaction({Step::Op::kGet, "k"}, kMaxSteps + 1)}) {
+    EXPECT_FALSE(KvStore().Understands(data)) << absl::BytesToHexString(data.substr(0, 60));
     EXPECT_EQ(DecodeCommand(data), Command()) << absl::BytesToHexString(data.substr(0, 60));
   }
 }

@@ -204,7 +204,10 @@ TEST(KvState, InvalidStateIsRejectedWithoutEffect) {
   EXPECT_THAT(std::string(Load(one.store, state, Index{9}).message()), HasSubstr("out of order"));
   state.clear();
   ItemEncoder().Encode("a", VersionedValue{Bytes("2"), Index{8}, LeaseId{5}}).AppendTo(state);
-  EXPECT_TRUE(absl::IsDataLoss(Load(one.store, state, Index{9}))) << "the key's lease is missing";
+  EXPECT_TRUE(absl::IsUnimplemented(Load(one.store, state, Index{9}))) << "the key's lease is missing";
+  state.clear();
+  ItemEncoder().Encode("a", VersionedValue{Bytes("2"), Index{8}, {}, kMaxDeadlineMs + 1}).AppendTo(state);
+  EXPECT_TRUE(absl::IsUnimplemented(Load(one.store, state, Index{9}))) << "no clock reaches this deadline";
   EXPECT_EQ(one.store.digest(), before);
 }
 
