@@ -1,7 +1,12 @@
+add_library(raftly_format_detector STATIC offline/format_0/detector.cc)
+target_link_libraries(raftly_format_detector PUBLIC raftly_kv_state)
+
 # The tools that work on a stopped node's data directory. The simulator uses them to restore backups.
 add_library(raftly_data_dir STATIC
-  offline/addresses.cc offline/data_dir_tools.cc offline/restore.cc)
-target_link_libraries(raftly_data_dir PUBLIC raftly_kv raftly_logging raftly_url PRIVATE raftly_json absl::str_format absl::strings)
+  offline/addresses.cc offline/data_dir_tools.cc offline/format_0/json_command.cc offline/format_0/migration.cc
+  offline/restore.cc)
+target_link_libraries(raftly_data_dir PUBLIC raftly_kv raftly_logging raftly_url
+                                      PRIVATE raftly_format_detector raftly_json absl::str_format absl::strings)
 
 if(NOT RAFTLY_BUILD_SERVER)
   return()

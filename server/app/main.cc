@@ -36,6 +36,7 @@
 #include "server/app/health_check.h"
 #include "server/app/offline/addresses.h"
 #include "server/app/offline/data_dir_tools.h"
+#include "server/app/offline/format_0/migration.h"
 #include "server/app/offline/restore.h"
 #include "server/app/remedy.h"
 #include "server/app/server.h"
@@ -153,11 +154,15 @@ absl::Status CheckFirstAddresses(FileSystem& files, const Options& options) {
 absl::Status PrepareDataDirectory(FileSystem& files, const Options& options, const Logger& log) {
   if (auto status = CheckIsServerDirectory(files, options.data_dir); !status.ok()) return status;
   if (auto status = CheckFirstAddresses(files, options); !status.ok()) return status;
-  if (options.restore.empty()) return CheckMayStart(files, options);
-  // A restore loads the whole state. On the main thread, the allocator would keep that memory reserved.
-  const absl::StatusOr<Restored> restored =
-      std::async(std::launch::async, [&] { return RestoreBackup(files, options, DrawNewCluster()); }).get();
+  if (options.restore.empty()) {
+    const absl::Status status = CheckMayStart(files, options);
+    return status.ok() ? format_0::CheckNotOld(files, options.data_dir) : status;
+  }
+  const absl::StatusOr<Restored> restored = RestoreBackup(files, options, DrawNewCluster());
   if (!restored.ok()) return restored.status();
+  if (*restored != Restored::kNow) {
+    if (auto status = format_0::CheckNotOld(files, options.data_dir); !status.ok()) return status;
+  }
   if (*restored == Restored::kFromOtherBackup) {
     log.Warn("-restore is ignored: the data directory was restored from another backup at this path",
              {{"backup", options.restore}});
@@ -200,14 +205,17 @@ int Serve(const Options& options) {
   std::optional<GrpcLogRedirection> grpc_log;
   if (std::getenv("GRPC_VERBOSITY") == nullptr) grpc_log.emplace(GrpcErrorsTo(log));
   const auto files = NewPosixFileSystem();
-  if (auto status = PrepareDataDirectory(*files, options, log); !status.ok())
-    return ExplainExit(log, options, status, RemedyOf(status) ? DescribeRemedy(status, options) : "");
+  // Both steps of the start run on temporary threads to save memory. They allocate and free large buffers. On the main
+  // thread, the allocator would keep that memory reserved, although the main thread never needs the memory again.
+  if (auto status = std::async(std::launch::async, [&] { return PrepareDataDirectory(*files, options, log); }).get();
+      !status.ok()) {
+    // Here, DataLoss refers to the source of a restore, and not to the node's own data.
+    return ExplainExit(log, options, status, absl::IsDataLoss(status) ? "" : DescribeRemedy(status, options));
+  }
   Server server(options, log, [&](const absl::Status& why) {
     ExplainExit(log, options, absl::OkStatus(), DescribeRemedy(why, options));  // the log has the error already
     std::_Exit(ExitStatusFor(why));
   });
-  // Start the server on a temporary thread to save memory. Start() allocates and frees large buffers. On the main
-  // thread, the allocator would keep that memory reserved, although the main thread never needs the memory again.
   if (auto status = std::async(std::launch::async, [&] { return server.Start(); }).get(); !status.ok())
     return ExplainExit(log, options, status, DescribeRemedy(status, options));
   log.Info("serving", {{"version", Version()},
@@ -234,7 +242,7 @@ int InspectDirectory(const std::string& directory) {
   if (auto status = offline::CheckNotInterrupted(*files, directory, kServerNames); !status.ok()) return Fail(status);
   const auto report = InspectDataDirectory(*files, directory);
   if (!report.ok()) return Fail(report.status());
-  const Inspection inspection = Inspect(*report, directory);
+  const Inspection inspection = Inspect(*report, directory, format_0::CheckNotOld(*files, directory));
   PrintMessages(stdout, inspection.text);
   return inspection.healthy ? 0 : 1;
 }

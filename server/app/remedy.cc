@@ -4,14 +4,16 @@
 
 #include <filesystem>
 #include "absl/strings/str_cat.h"
+#include "raft/state/errors.h"
 #include "server/app/offline/addresses.h"
+#include "server/app/offline/format_0/migration.h"
 
 namespace raftly {
 namespace {
 
 // Returns a shell command that starts this server without the flags that name other nodes, or that bootstrap a cluster.
 // The command contains all other flags, including those from the environment and the configuration file.
-std::string StartWithoutOthers(const Options& options) {
+std::string StartWithoutOthers(const Options& options, const std::string& cluster_state = "existing") {
   const std::set<std::string> omitted = {"config",          "peers",   "http-peers",           "join",
                                          "join-token-file", "restore", "initial-cluster-state"};
   std::string unset;
@@ -29,7 +31,7 @@ std::string StartWithoutOthers(const Options& options) {
   if (options.own_grpc) add("peers", absl::StrCat(options.id, "=", ToString(*options.own_grpc)));
   if (options.has_own_http_address)
     add("http-peers", absl::StrCat(options.id, "=", ToString(options.http_peers.at(options.id))));
-  add("initial-cluster-state", "existing");
+  add("initial-cluster-state", cluster_state);
   return unset.empty() ? command : absl::StrCat("env ", unset, command);
 }
 
@@ -53,6 +55,25 @@ std::string RejoinCommands(const Options& options) {
                       StartWithoutOthers(options), " -join ",
                       ShellQuoted((remedy_formatter.https ? "https://" : "http://") + other),
                       remedy_formatter.needs_token ? " -join-token-file '<token-file>'" : "", "\n");
+}
+
+// Returns the shell word for a path beside `directory`, even if its name ends with a slash.
+std::string Beside(const std::string& directory, const std::string& suffix) {
+  std::error_code ignored;
+  return ShellQuoted(std::filesystem::weakly_canonical(directory, ignored).string() + suffix);
+}
+
+std::string MigrationCommands(const Options& options) {
+  const std::string old = Beside(options.data_dir, ".format-0");
+  return absl::StrCat(
+      "Nothing was changed. Stop all nodes, and migrate only the one with the newest\n"
+      "log. The others then join it (docs/operations/upgrade.md#data-of-format-0):\n  mv ",
+      Beside(options.data_dir, ""), " ", old, "\n  ", StartWithoutOthers(options, "new"), " -restore=", old, "\n");
+}
+
+std::string RecoverCommands(const std::string& directory) {
+  return absl::StrCat("  cp -a ", Beside(directory, ""), " ", Beside(directory, ".saved"),
+                      "\n  raftly-server -recover ", ShellQuoted(directory), " -new-cluster\n");
 }
 
 // The operator may run a command in another directory than the server.
@@ -79,6 +100,17 @@ RemedyFormatter RemedyFormatterOf(const Options& options) {
 std::string DescribeRemedy(const absl::Status& why, const Options& options) {
   if (const std::optional<Remedy> remedy = RemedyOf(why); remedy && remedy->kind == Remedy::Kind::kRejoin)
     return RejoinCommands(options);
+  if (format_0::IsOld(why)) return MigrationCommands(options);
+  if (format_0::IsMixed(why)) {
+    return "To keep the writes of both formats, stop all nodes, and continue with only one\n"
+           "(docs/operations/upgrade.md#data-of-format-0):\n" +
+           RecoverCommands(format_0::DirectoryOf(why));
+  }
+  if (IsUnknownEntry(why)) {
+    return "Start the version that has written this entry. Or, to get all other data out,\n"
+           "stop all nodes, and continue with only one:\n" +
+           RecoverCommands(options.data_dir);
+  }
   if (!absl::IsDataLoss(why)) return {};
   // We cannot tell whether the cluster has other members, so give advice for both cases. Even a node that was started
   // without -peers and -join may have peers, because a restart does not need these flags.

@@ -11,8 +11,8 @@ namespace raftly {
 
 RemedyFormatter RemedyFormatterOf(const Options& options);
 
-// Returns the lines that follow the error `why`, or "" if it is neither DataLoss nor has a Remedy. The indented ones
-// are shell commands, in which the operator must fill in placeholders such as <token-file>.
+// Returns the lines that follow the error `why`, or "" if there is no advice for it. The indented ones are shell
+// commands, in which the operator must fill in placeholders such as <token-file>.
 std::string DescribeRemedy(const absl::Status& why, const Options& options);
 
 }  // namespace raftly

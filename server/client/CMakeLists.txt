@@ -7,7 +7,7 @@ if(NOT RAFTLY_BUILD_SERVER)
   return()
 endif()
 add_library(raftly_client_cli STATIC backup.cc command_line.cc commands.cc members.cc health.cc import.cc lock.cc locked_command.cc table.cc)
-target_link_libraries(raftly_client_cli PUBLIC raftly::client raftly_http_client raftly_storage PRIVATE raftly_base raftly_json raftly_os absl::strings)
+target_link_libraries(raftly_client_cli PUBLIC raftly::client raftly_http_client raftly_storage PRIVATE raftly_base raftly_format_detector raftly_json raftly_os absl::strings)
 
 # The command-line client.
 add_executable(raftly-client main.cc)

@@ -20,6 +20,7 @@
 #include "base/os/os.h"
 #include "raft/storage/identity.h"
 #include "raft/storage/partial_backup.h"
+#include "server/app/offline/format_0/detector.h"
 #include "server/client/endpoints.h"
 #include "server/http/client/http_client.h"
 #include "server/http/client/sigpipe_blocker.h"
@@ -46,13 +47,14 @@ absl::Status FileError(const std::string& path, const char* what) {
 }
 
 // Passes the content of a file to the decoder, and adds the file's size to `bytes`.
-absl::Status FeedFile(const std::string& path, SnapshotDecoder& decoder, uint64_t& bytes) {
+absl::Status FeedFile(const std::string& path, SnapshotDecoder& decoder, SnapshotDecoder::OnBlock on_block,
+                      uint64_t& bytes) {
   std::ifstream file(path, std::ios::binary);
   if (!file) return FileError(path, "cannot be read");
   std::string buffer(kReadBufferBytes, '\0');
   while (file.read(buffer.data(), static_cast<std::streamsize>(buffer.size())), file.gcount() > 0) {
     const auto read = static_cast<size_t>(file.gcount());
-    if (absl::Status status = decoder.Feed(std::string_view(buffer).substr(0, read), Ignore); !status.ok())
+    if (absl::Status status = decoder.Feed(std::string_view(buffer).substr(0, read), on_block); !status.ok())
       return status;
     bytes += read;
   }
@@ -233,16 +235,26 @@ absl::StatusOr<BackupReport> TakeBackup(const client::Endpoints& endpoints, cons
 
 absl::StatusOr<BackupReport> VerifyBackup(const std::string& path) {
   SnapshotDecoder decoder(path);
+  format_0::Detector detector;
+  const auto detect = [&](std::string_view block) {
+    if (decoder.header().machine == kKvFormatName) detector.Feed(block);
+    return absl::OkStatus();
+  };
   uint64_t bytes = 0;
-  if (absl::Status status = FeedFile(path, decoder, bytes); !status.ok()) return status;
+  if (absl::Status status = FeedFile(path, decoder, detect, bytes); !status.ok()) return status;
   if (absl::Status status = decoder.Finish(); !status.ok()) return status;
-  return ReportOf(decoder.header(), bytes);
+  BackupReport report = ReportOf(decoder.header(), bytes);
+  if (report.header.machine != kKvFormatName) return report;
+  report.format = detector.FormatOf(report.header);
+  if (!report.format) return absl::DataLossError(path + ": is intact, but has a layout that this version cannot read");
+  return report;
 }
 
 std::string Describe(const BackupReport& report) {
   const LogPosition at = report.header.last_included;
   return absl::StrCat("index ", at.index.value, ", term ", at.term.value, ", cluster ",
-                      report.cluster_id.empty() ? "unknown" : report.cluster_id, ", ", report.bytes, " bytes");
+                      report.cluster_id.empty() ? "unknown" : report.cluster_id, ", ", report.bytes, " bytes",
+                      report.format ? absl::StrCat(", format ", *report.format) : "");
 }
 
 }  // namespace raftly

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 
 #include "absl/status/status.h"
@@ -17,6 +18,7 @@ struct BackupReport {
   SnapshotHeader header;
   std::string cluster_id;  // empty if the snapshot contains none
   uint64_t bytes = 0;
+  std::optional<uint32_t> format = {};  // of the keys; set only by VerifyBackup, for a backup of raftly-server
 };
 
 // Whether `path` is "-" or another name of this process's standard output, such as /dev/stdout.
@@ -33,7 +35,7 @@ absl::StatusOr<BackupReport> TakeBackup(const client::Endpoints& endpoints, cons
 // Checks a downloaded snapshot. Returns DataLoss if the file is corrupt or incomplete; the error says at which offset.
 absl::StatusOr<BackupReport> VerifyBackup(const std::string& path);
 
-// Returns a text like "index 12, term 3, cluster …, 4567 bytes".
+// Returns a text like "index 12, term 3, cluster …, 4567 bytes, format 1".
 std::string Describe(const BackupReport& report);
 
 }  // namespace raftly

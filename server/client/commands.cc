@@ -113,11 +113,13 @@ std::string ToText(const client::Change& change) {
 
 std::string JsonLine(const std::string& file, const BackupReport& report) {
   const LogPosition at = report.header.last_included;
-  return Dump({{"file", file},
+  Json json = {{"file", file},
                {"index", at.index.value},
                {"term", at.term.value},
                {"cluster_id", report.cluster_id},
-               {"bytes", report.bytes}});
+               {"bytes", report.bytes}};
+  if (report.format) json["format"] = *report.format;
+  return Dump(json);
 }
 
 std::string ToText(const std::string& file, const BackupReport& report) {

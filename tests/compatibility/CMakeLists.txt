@@ -3,3 +3,4 @@ add_executable(print_interface http_interface.cc print_interface.cc wire_interfa
 target_link_libraries(print_interface PRIVATE raftly_grpc gRPC::grpc++ yaml-cpp absl::strings)
 
 raftly_python_test(compatibility_test.py SLOW)
+raftly_python_test(unreadable_data_test.py)

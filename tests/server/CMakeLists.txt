@@ -21,7 +21,7 @@ raftly_test(server_fuzz_test SOURCES api/fuzz_client.cc api/fuzz_requests.cc api
 
 raftly_test(app_test
   SOURCES app/log_test.cc app/node_logger_test.cc ../core/support/driver.cc ../core/support/notation.cc
-          app/data_dir_tools_test.cc app/options_test.cc app/local_address_test.cc
+          app/data_dir_tools_test.cc app/format_0_test.cc app/options_test.cc app/local_address_test.cc
           app/interruption_test.cc ../library/journal.cc app/cluster_joiner_test.cc
           app/memory_size_test.cc ../support/process.cc app/flag_sources_test.cc app/credentials_test.cc
           ../support/certificates.cc

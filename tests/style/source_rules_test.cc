@@ -33,7 +33,7 @@ TEST(Layers, IncludingAHigherLayerIsRejected) {
   const std::pair<const char*, const char*> upward[] = {
       {"raft/node/raft_node.cc", "transport/gate.h"},           {"server/kv/kv_service.cc", "server/api/kv/kv_api.h"},
       {"server/kv/store/command.cc", "server/kv/kv_service.h"}, {"server/http/router.cc", "server/kv/store/command.h"},
-      {"server/client/watch.cc", "server/api/kv/kv_api.h"},     {"server/api/api.cc", "chaos/harness/fault_injector.h"},
+      {"server/api/kv/kv_api.cc", "server/app/server.h"},       {"server/api/api.cc", "chaos/harness/fault_injector.h"},
       {"server/api/api.cc", "tests/support/eventually.h"},      {"raft/node/raft_node.cc", "library/host.h"},
       {"include/raftly/sim/model.h", "chaos/sim/settings.h"},   {"chaos/sim/workload.cc", "chaos/kv/history.h"},
       {"chaos/story/story.cc", "lab/course/catalogue.h"},       {"library/node.cc", "server/kv/kv_service.h"},
@@ -43,6 +43,7 @@ TEST(Layers, IncludingAHigherLayerIsRejected) {
 }
 
 TEST(Layers, SomePartsAreIndependentOfLowerLayers) {
+  EXPECT_THAT(Including("server/client/watch.cc", "server/api/kv/kv_api.h"), ElementsAre(HasSubstr("on the server")));
   EXPECT_THAT(Including("server/http/router.cc", "raft/env/executor.h"), IsEmpty());
   EXPECT_THAT(Including("server/http/router.cc", "raftly/types.h"), ElementsAre(HasSubstr("not depend on Raft")));
   EXPECT_THAT(Including("transport/grpc/wire.cc", "raft/node/node_status.h"), ElementsAre(HasSubstr("only carry")));

@@ -42,8 +42,9 @@ The cluster:
                           one of its nodes. -peers may name only this node
   -join-token-file FILE   file containing the token for -join, which needs the
                           operate role
-  -restore FILE           start a new one-node cluster from a backup; does
-                          nothing if it was already restored
+  -restore FILE           start a new one-node cluster from a backup, or from
+                          a data directory of format 0; does nothing if it was
+                          already restored
   -initial-cluster-state S
                           new: a node without data may create a cluster;
                           existing: it refuses to start without -join. Use

@@ -4,8 +4,10 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "raft/state/applier.h"
 #include "raft/storage/data_directory.h"
 #include "raft/storage/wal/wal.h"
+#include "server/app/offline/format_0/migration.h"
 
 namespace raftly {
 namespace {
@@ -75,6 +77,19 @@ std::optional<std::string> IdentityProblem(const DirectoryReport& report) {
                       owner.incarnation);
 }
 
+// Returns the index of the first entry at which a node would stop, or 0. Entries that a snapshot includes do no harm.
+Index FirstUnknownEntry(const DirectoryReport& report) {
+  Index included;
+  for (const SnapshotReport& snapshot : report.snapshots) {
+    if (snapshot.status.ok()) included = snapshot.last_included.index;
+  }
+  const KvStore store;
+  for (const Entry& entry : report.entries) {
+    if (entry.index > included && !CanApply(store, entry)) return entry.index;
+  }
+  return {};
+}
+
 class Recovery {
  public:
   Recovery(const RecoverDependencies& dependencies, const std::string& directory, const NodeId& self)
@@ -140,7 +155,7 @@ class Recovery {
 
 }  // namespace
 
-Inspection Inspect(const DirectoryReport& report, const std::string& directory) {
+Inspection Inspect(const DirectoryReport& report, const std::string& directory, const absl::Status& format) {
   Inspection inspection;
   std::string& text = inspection.text;
   const auto report_problem = [&](const std::string& why) {
@@ -148,6 +163,8 @@ Inspection Inspect(const DirectoryReport& report, const std::string& directory) 
     AppendLine(text, "wrong", why);
   };
   AppendLine(text, "directory", directory);
+  const bool is_old = format_0::IsOld(format) || format_0::IsMixed(format);
+  AppendLine(text, "format", is_old ? "0" : format.ok() ? absl::StrCat(kKvFormatVersion) : "unknown");
   if (report.identity) {
     AppendLine(text, "node", report.identity->node_id);
     AppendLine(text, "cluster", TextOrNone(report.identity->cluster_id));
@@ -162,6 +179,11 @@ Inspection Inspect(const DirectoryReport& report, const std::string& directory) 
     } else {
       report_problem(std::string(snapshot.status.message()));
     }
+  }
+  if (!format.ok()) {
+    report_problem(absl::StrCat(format.message(), "; see docs/operations/upgrade.md#data-of-format-0"));
+  } else if (const Index unknown = FirstUnknownEntry(report)) {
+    report_problem(absl::StrCat("this version cannot decode the entry at index ", unknown.value));
   }
   if (const auto problem = IdentityProblem(report)) report_problem(*problem);
   if (!report.end_damage.ok())

@@ -18,7 +18,8 @@ struct Inspection {
   std::string text;
   bool healthy = true;  // false if any problem was found
 };
-Inspection Inspect(const DirectoryReport& report, const std::string& directory);
+// `format` is the result of format_0::CheckNotOld.
+Inspection Inspect(const DirectoryReport& report, const std::string& directory, const absl::Status& format);
 
 struct RecoverDependencies {
   FileSystem& files;

@@ -15,8 +15,8 @@
 
 namespace raftly {
 
-// Restores the backup file `options.restore` into `options.data_dir`. Never overwrites the data of a node. Does nothing
-// if the directory was already restored from a backup with the same contents or the same file path.
+// Restores `options.restore`, a backup or a data directory of format 0, into `options.data_dir`. Never overwrites the
+// data of a node. Does nothing if the directory was already restored from the same contents or the same path.
 absl::StatusOr<Restored> RestoreBackup(FileSystem& files, const Options& options, const NewCluster& cluster);
 
 // Writes a file next to the backup, which says that this node has restored it. This prevents an accidental second
@@ -25,6 +25,7 @@ absl::Status WriteRestoreReceipt(FileSystem& files, const Options& options);
 
 // Makes the stopped node in `options.directory` the only member of a new cluster, after asking the operator. Treats the
 // node's whole log as committed, because the old cluster may have acknowledged any of its entries to a client.
+// Migrates data of format 0, and leaves out entries that this version cannot decode.
 absl::Status ContinueAlone(const RecoverDependencies& dependencies, const Options& options, const NewCluster& cluster);
 
 // Fails with FailedPrecondition if the directory belongs to an application of the library. Changes nothing.

@@ -59,7 +59,7 @@ class DataDirToolsTest : public ::testing::Test {
     EXPECT_TRUE(report.ok()) << report.status();
     return report.ok() ? *report : DirectoryReport{};
   }
-  Inspection Look() { return Inspect(Report(), kDirectory); }
+  Inspection Look() { return Inspect(Report(), kDirectory, absl::OkStatus()); }
   // Runs the server's -recover tool and stores its output in `printed_`. `agree` answers its confirmation prompt.
   absl::Status Repair(bool agree, const NodeId& self = {}) {
     printed_.clear();
