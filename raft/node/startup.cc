@@ -119,12 +119,14 @@ absl::StatusOr<DirectoryContents> Startup::AssessDamage(const absl::Status& what
   LogRepair& log = **repair;
   if (*snapshot) log.StartFromSnapshot((*snapshot)->last_included);
   DirectoryDamage damage{.what = what, .log = *std::move(repair)};
-  damage.fragments = log.fragments();
   damage.snapshot = snapshot->value_or(Snapshots::Info{});
-  for (const LogFragment& fragment : damage.fragments) damage.CollectClusterInfo(fragment.entries);
+  for (const LogFragment& fragment : log.fragments()) damage.CollectClusterInfo(fragment.entries);
   if (const std::optional<SnapshotHeader> header = snapshots_->NewestHeader()) {
     const auto [term, index] = header->last_included;
     damage.CollectClusterInfo(Entry{index, term, EntryType::kConfig, Bytes(header->configuration)});
+  }
+  for (const LogFragment& fragment : log.searched()) {
+    for (const Entry& entry : fragment.entries) damage.CollectSearchedClusterInfo(entry, config_.first_members);
   }
   if (log.may_have_forgotten()) {
     // This node may have lost votes or entries, so it must not vote until a membership change admits it again. The
@@ -135,6 +137,9 @@ absl::StatusOr<DirectoryContents> Startup::AssessDamage(const absl::Status& what
     if (!config_.members_may_change || !can_be_admitted) return what;
     identity_.BeginNextIncarnation(log.hard_state());
   }
+  // Without peers, nobody can have a better copy than the searched one.
+  const bool is_alone = config_.core.peers.empty() && damage.CountOtherMembers(config_.core.self) == 0;
+  while (is_alone && !log.complete() && log.UseSearchedEntries(/*peers_lack_from=*/{})) continue;
   if (!log.complete()) return DirectoryContents{.opened = {}, .snapshot = {}, .damage = std::move(damage)};
   observer_.OnEvent(damage.Describe());
   observer_.OnEvent(RepairEvent{.what = RepairEvent::Phase::kFetched, .peer = config_.core.self});
@@ -151,7 +156,7 @@ void Startup::RepairFromPeers(DirectoryDamage damage, Done done) {
 }
 
 void Startup::Serve(const Request& request, ReplyFn reply) {
-  if (repair_ == nullptr) return reply(RepairingError());
+  if (repair_ == nullptr) return reply(RefusalDuringRepair(request));
   repair_->Serve(request, std::move(reply));
 }
 

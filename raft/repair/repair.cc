@@ -5,6 +5,7 @@
 #include <utility>
 #include <variant>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "raft/state/errors.h"
 #include "raftly/advanced/log.h"
@@ -30,7 +31,19 @@ std::string At(LogPosition position) {
   return absl::StrCat("index ", position.index.value, " of term ", position.term.value);
 }
 
+// An older version under repair has no reply for entries that it lacks, and sends this error instead.
+bool IsLackOfOlderVersion(const absl::Status& status) {
+  return absl::IsFailedPrecondition(status) && absl::StrContains(status.message(), RepairingError().message());
+}
+
 }  // namespace
+
+absl::Status RefusalDuringRepair(const Request& request) {
+  // The peer would conclude from the usual error that this node lacks the entries.
+  if (std::holds_alternative<FetchEntriesRequest>(request))
+    return absl::UnavailableError("it is repairing its own log, and cannot send these entries yet");
+  return RepairingError();
+}
 
 void DirectoryDamage::CollectClusterInfo(const Entry& entry) {
   if (cluster_id.empty()) cluster_id = DecodeClusterId(entry).value_or("");
@@ -42,6 +55,22 @@ void DirectoryDamage::CollectClusterInfo(const Entry& entry) {
   members_index = entry.index;
 }
 
+void DirectoryDamage::CollectSearchedClusterInfo(const Entry& entry, const std::map<NodeId, Member>& configured) {
+  if (cluster_id.empty()) cluster_id = DecodeClusterId(entry).value_or("");
+  if (entry.type != EntryType::kConfig || entry.index <= members_index) return;
+  const std::optional<Members> decoded = DecodeMembers(entry.data.view());
+  if (!decoded) return;
+  for (const auto& [node, member] : decoded->nodes) {
+    std::string& address = members[node].peer_address;
+    const auto in_settings = configured.find(node);
+    if (address.empty() || (in_settings != configured.end() && in_settings->second.peer_address == member.peer_address))
+      address = member.peer_address;
+    if (decoded->configuration.voters.contains(node)) configuration.voters.insert(node);
+    configuration.learners.insert(node);
+  }
+  std::erase_if(configuration.learners, [this](const NodeId& node) { return configuration.voters.contains(node); });
+}
+
 RepairEvent DirectoryDamage::Describe() const {
   return {
       .what = RepairEvent::Phase::kBegun, .text = log->Describe(what), .new_incarnation = log->may_have_forgotten()};
@@ -50,6 +79,7 @@ RepairEvent DirectoryDamage::Describe() const {
 void Repair::Begin(DirectoryDamage damage) {
   damage_ = std::move(damage);
   fetching_ = true;
+  lacks_.clear();
   for (const auto& [member, known] : damage_.members) {
     std::vector<NodeId>& peers = config_.peers;
     if (member == config_.self) continue;
@@ -61,6 +91,11 @@ void Repair::Begin(DirectoryDamage damage) {
                         [this](const NodeId& node) { return damage_.members.contains(node); });
   observer_.OnEvent(damage_.Describe());
   BeginRound();
+}
+
+// The startup settings may name removed nodes, so they count only if no intact data lists the members.
+bool Repair::IsMember(const NodeId& node) const {
+  return damage_.members.contains(node) || (!damage_.members_index && std::ranges::count(config_.peers, node) > 0);
 }
 
 MessageHeader Repair::HeaderForPeer() const {
@@ -77,6 +112,7 @@ MessageHeader Repair::HeaderForPeer() const {
 
 void Repair::BeginRound() {
   peer_index_ = 0;
+  searched_from_ = {};
   peer_answers_.clear();
   all_lack_data_ = true;
   AskPeer();
@@ -84,14 +120,21 @@ void Repair::BeginRound() {
 
 void Repair::AskPeer() {
   if (stopped_) return;
-  if (peer_index_ == config_.peers.size()) return EndRound();
-  FetchEntries();
+  if (peer_index_ < config_.peers.size()) return FetchEntries();
+  if (!UseLastResort()) return WaitForNextRound();
+  all_lack_data_since_ = kNever;
 }
 
 void Repair::FetchEntries() {
   chunk_attempts_ = kChunkAttempts;
-  Send(FetchEntriesRequest{
-      .from = config_.self, .first = damage_.log->first(), .anchor = damage_.log->anchor(), .header = HeaderForPeer()});
+  const LogPosition anchor = damage_.log->anchor();
+  if (std::exchange(lacked_, anchor) != anchor) lacks_.clear();
+  // As long as searched entries do not count, one of them is enough to show which peer has them.
+  Send(FetchEntriesRequest{.from = config_.self,
+                           .first = std::max(damage_.log->first(), searched_from_),
+                           .anchor = anchor,
+                           .header = HeaderForPeer(),
+                           .searched_from = searched_from_ ? searched_from_ : anchor.index});
 }
 
 void Repair::FetchChunk(LogPosition snapshot, uint64_t offset, int attempt) {
@@ -149,6 +192,7 @@ void Repair::On(const absl::StatusOr<Reply>& reply) {
   if (stopped_) return;
   if (absl::IsDeadlineExceeded(reply.status()) && chunk_attempts_ < kChunkAttempts)
     return FetchChunk(snapshot_, offset_, chunk_attempts_ + 1);
+  if (IsLackOfOlderVersion(reply.status())) return OnLack({.from = lacked_.index, .is_under_repair = true});
   if (!reply.ok()) return SkipPeer(PeerFailure::kTemporary, std::string(reply.status().message()));
   if (const auto* entries = std::get_if<FetchEntriesReply>(&*reply)) return On(*entries);
   if (const auto* chunk = std::get_if<FetchSnapshotReply>(&*reply)) return On(*chunk);
@@ -161,9 +205,15 @@ void Repair::On(const FetchEntriesReply& reply) {
     return Finish(absl::AbortedError(absl::StrCat("the data directory of ", config_.self, " is an old copy: ", peer(),
                                                   " knows that it held the entry at index ", reply.held.index.value)));
   }
+  lacks_.erase(peer());
+  const Lack lack{.from = reply.lacks_from ? reply.lacks_from : lacked_.index, .is_under_repair = !reply.first_index};
   switch (reply.anchor) {
     case AnchorStatus::kHeld:
     case AnchorStatus::kReplaced: {
+      if (lack.is_under_repair && !searched_from_) {
+        if (reply.lacks_from) return OnLack({reply.lacks_from, Lack::Offer::kSearched, /*is_under_repair=*/true});
+        return OnLack({Index{1}, Lack::Offer::kPossiblyIntact, /*is_under_repair=*/true});
+      }
       const absl::Status added = log.AddEntries(reply.anchor, reply.previous, reply.entries);
       if (!added.ok()) return SkipPeer(PeerFailure::kDataMissing, std::string(added.message()));
       peer_answers_[peer()] = "sent data";
@@ -171,7 +221,8 @@ void Repair::On(const FetchEntriesReply& reply) {
         observer_.OnEvent(
             RaftEvent{environment_.loop.Now(), LogTruncated{log.replaced_from(), log.replaced(), peer()}});
       }
-      return log.complete() ? Finish(absl::OkStatus()) : FetchEntries();
+      if (log.complete()) return Finish(absl::OkStatus());
+      return searched_from_ && log.anchor() != lacked_ ? BeginRound() : FetchEntries();
     }
     case AnchorStatus::kCompacted:
       if (reply.snapshot.index >= MinSnapshotIndex()) return FetchChunk(reply.snapshot, 0);
@@ -179,7 +230,7 @@ void Repair::On(const FetchEntriesReply& reply) {
                       absl::StrCat("its log starts at index ", reply.first_index.value,
                                    ", and it has no snapshot that includes index ", log.first().value));
     case AnchorStatus::kMissing:
-      return SkipPeer(PeerFailure::kDataMissing, absl::StrCat("it does not hold ", At(log.anchor())));
+      return OnLack(lack);
   }
 }
 
@@ -225,39 +276,49 @@ void Repair::Serve(const Request& request, ReplyFn reply) {
   const auto* chunk = std::get_if<FetchSnapshotRequest>(&request);
   if (!stopped_ && fetching_ && !identity_.cluster_id().empty() && identity_.MayComeFromEmptyNode(request))
     return reply(ReplyWith(request, {.has_cluster = true}));
-  if (stopped_ || !fetching_ || (entries == nullptr && chunk == nullptr)) return reply(RepairingError());
+  if (stopped_ || !fetching_ || (entries == nullptr && chunk == nullptr)) return reply(RefusalDuringRepair(request));
   const NodeId& from = SenderOf(request);
   const MessageHeader& header = HeaderOf(request);
-  const bool listed = damage_.members.empty() ? std::count(config_.peers.begin(), config_.peers.end(), from) > 0
-                                              : damage_.members.contains(from);
-  if (!listed)
+  if (!IsMember(from))
     return reply(absl::PermissionDeniedError(absl::StrCat(config_.self, " does not know ", from, " as a member")));
   if (const absl::Status error = identity_.CheckHeader(from, header, damage_.members); !error.ok()) return reply(error);
   if (entries != nullptr) return reply(ServeEntries(*entries));
   ServeChunk(*chunk, std::move(reply));
 }
 
-// Answers a peer's request for entries while our own data is being repaired. Never reports entries as missing
-// (kMissing): the peer would give up, although our repair may still recover them.
+// Answers a peer's request for entries while our own data is being repaired. An older version gets neither searched
+// entries, which it would trust, nor kMissing: it would give up, although our repair may still recover the entries.
 absl::StatusOr<Reply> Repair::ServeEntries(const FetchEntriesRequest& request) const {
   const LogPosition anchor = request.anchor, snapshot = damage_.snapshot.last_included;
   // An old copy must recognize itself before our data brings its log up to date. Afterwards nobody could tell.
   const auto member = damage_.members.find(request.from);
   const bool known = member != damage_.members.end() && member->second.incarnation == request.header.incarnation;
   const LogPosition held = known ? member->second.held : LogPosition{};
-  for (const LogFragment& fragment : damage_.fragments) {
-    if (!fragment.LeadsTo(anchor)) continue;
-    const Index first = std::clamp(request.first, fragment.first().index + 1, anchor.index);
+  const auto reply_from = [&](const LogFragment& fragment, Index from) {
+    const Index first = std::clamp(from, fragment.first().index + 1, anchor.index);
     const size_t count = std::min<uint64_t>(anchor.index + 1 - first, kMaxFetchEntries);
-    return Reply(FetchEntriesReply{
+    return FetchEntriesReply{
         .anchor = AnchorStatus::kHeld,
         .previous = fragment.PositionAt(first - 1),
         .entries = EntriesWithin(first, count, kMaxFetchBytes, [&](Index index) { return fragment.Find(index); }),
-        .held = held});
+        .held = held};
+  };
+  const LogRepair& log = *damage_.log;
+  if (const LogFragment* intact = FindLeadingTo(log.fragments(), anchor)) {
+    FetchEntriesReply reply = reply_from(*intact, request.first);
+    reply.first_index = intact->first().index + 1;
+    return Reply(std::move(reply));
   }
-  if (snapshot.index < request.first) return RepairingError();
-  return Reply(FetchEntriesReply{
-      .anchor = AnchorStatus::kCompacted, .first_index = snapshot.index + 1, .snapshot = snapshot, .held = held});
+  if (snapshot.index >= request.first && damage_.snapshot.has_state) {
+    return Reply(FetchEntriesReply{
+        .anchor = AnchorStatus::kCompacted, .first_index = snapshot.index + 1, .snapshot = snapshot, .held = held});
+  }
+  if (!request.searched_from) return RefusalDuringRepair(request);
+  FetchEntriesReply reply{.held = held};
+  if (const LogFragment* searched = FindLeadingTo(log.searched(), anchor))
+    reply = reply_from(*searched, std::max(request.first, request.searched_from));
+  reply.lacks_from = LacksFrom(log.fragments(), anchor.index);
+  return Reply(std::move(reply));
 }
 
 void Repair::ServeChunk(const FetchSnapshotRequest& request, ReplyFn reply) {
@@ -282,11 +343,50 @@ void ReplyWithChunk(Snapshots& snapshots, const Snapshots::Range& range, FetchSn
 void Repair::SkipPeer(PeerFailure failure, const std::string& why) {
   peer_answers_[peer()] = why;
   if (failure == PeerFailure::kTemporary) all_lack_data_ = false;
+  if (searched_from_) {
+    // The peer has not sent what it offered. Its answer is outdated, so the next round must ask for a new one.
+    lacks_.erase(peer());
+    return WaitForNextRound();
+  }
   ++peer_index_;
   AskPeer();
 }
 
-void Repair::EndRound() {
+void Repair::OnLack(Lack lack) {
+  lacks_[peer()] = lack;
+  SkipPeer(lack.is_under_repair ? PeerFailure::kTemporary : PeerFailure::kDataMissing,
+           absl::StrCat(lack.is_under_repair ? "it is damaged too, and has no intact copy of " : "it does not hold ",
+                        At(lacked_)));
+}
+
+// Continues with searched entries, if no member can have an intact copy of the anchor. Returns whether it did.
+bool Repair::UseLastResort() {
+  const auto may_have_copy = [this](const NodeId& node) { return IsMember(node) && !lacks_.contains(node); };
+  if (std::ranges::any_of(config_.peers, may_have_copy)) return false;
+  Lack best;
+  for (size_t i = 0; i < config_.peers.size(); ++i) {
+    const auto lack = lacks_.find(config_.peers[i]);
+    if (lack == lacks_.end()) continue;
+    best.from = std::max(best.from, lack->second.from);
+    best.is_under_repair |= lack->second.is_under_repair;
+    if (lack->second.offer <= best.offer) continue;
+    best.offer = lack->second.offer;
+    peer_index_ = i;
+  }
+  LogRepair& log = *damage_.log;
+  if ((!best.is_under_repair && log.DropSearchedEnd()) ||
+      (best.offer != Lack::Offer::kPossiblyIntact && log.UseSearchedEntries(best.from))) {
+    peer_index_ = config_.peers.size();
+    log.complete() ? Finish(absl::OkStatus()) : BeginRound();
+    return true;
+  }
+  if (best.offer == Lack::Offer::kNone) return false;
+  searched_from_ = log.FirstWithoutIntactCopy(best.from);
+  FetchEntries();
+  return true;
+}
+
+void Repair::WaitForNextRound() {
   std::string answers;
   for (const auto& [peer, why] : peer_answers_) absl::StrAppend(&answers, answers.empty() ? "" : "; ", peer, ": ", why);
   const Time now = environment_.loop.Now();
@@ -324,8 +424,9 @@ void Repair::RetryUnreadableBlock() {
 
 void Repair::Finish(absl::Status status) {
   if (status.ok() && damage_.log->complete()) {
-    observer_.OnEvent(
-        RepairEvent{.what = RepairEvent::Phase::kFetched, .peer = peer(), .entries = damage_.log->entries_fetched()});
+    observer_.OnEvent(RepairEvent{.what = RepairEvent::Phase::kFetched,
+                                  .peer = peer_index_ < config_.peers.size() ? peer() : config_.self,
+                                  .entries = damage_.log->entries_fetched()});
   }
   fetching_ = false;
   done_(std::move(status), std::move(damage_));

@@ -5,6 +5,9 @@
 //   auto repair = std::make_shared<Repair>(environment, config, identity, snapshots, observer, done);
 //   repair->Begin(std::move(damage));      // `done` runs once the data is complete; then the directory is read again
 //
+// Searched entries are the last resort. They count only when every member has answered that it lacks an intact copy of
+// the anchor. A member that is silent, or that refuses the request, may have one, so the repair waits for it.
+//
 // Sends one request at a time, to one peer after another. All methods are called on the node's loop.
 #pragma once
 
@@ -35,6 +38,9 @@ inline constexpr size_t kMaxFetchEntries = 4096;
 // Answers a peer's request for a snapshot chunk: reads `range` into `answer.data`, then passes `answer` to `reply`.
 void ReplyWithChunk(Snapshots& snapshots, const Snapshots::Range& range, FetchSnapshotReply answer, ReplyFn reply);
 
+// Returns the error for a request that a node under repair cannot answer.
+absl::Status RefusalDuringRepair(const Request& request);
+
 // Describes what is corrupt or missing in a data directory, so that Repair can fetch it from peers.
 struct DirectoryDamage {
   // Fills in `cluster_id` and `members` from an intact log entry, so that the repair can contact the peers even if the
@@ -43,6 +49,9 @@ struct DirectoryDamage {
   void CollectClusterInfo(const Entries& entries) {
     for (const Entry& entry : entries) CollectClusterInfo(entry);
   }
+  // The same for a searched entry, which a client may have forged. So it can add members but remove none, and it can
+  // change an address only to the one in `configured`. Call this after CollectClusterInfo.
+  void CollectSearchedClusterInfo(const Entry& entry, const std::map<NodeId, Member>& configured);
   size_t CountOtherMembers(const NodeId& self) const { return members.size() - members.count(self); }
   // Returns the event that announces the repair.
   RepairEvent Describe() const;
@@ -53,11 +62,9 @@ struct DirectoryDamage {
   std::unique_ptr<LogRepair> log;
   std::map<NodeId, Member> members;  // the cluster members found in the log or a snapshot, if any
   Configuration configuration = {};  // which of `members` are voters and learners
-  Index members_index;               // index of the entry or snapshot that contains `members`
+  Index members_index;               // index of the newest intact entry or snapshot that lists members
   std::string cluster_id;            // as found in the log or a snapshot; empty if none was found
-  // The intact parts of this node's log, and its snapshot. Peers may fetch them to repair their own data.
-  std::vector<LogFragment> fragments = {};
-  Snapshots::Info snapshot = {};
+  Snapshots::Info snapshot = {};     // peers may fetch it, and the entries in `log`, to repair their own data
 };
 
 class Repair : public std::enable_shared_from_this<Repair> {
@@ -105,6 +112,16 @@ class Repair : public std::enable_shared_from_this<Repair> {
     std::optional<EntryRange> entries;
   };
 
+  // The answer of a peer that has no intact copy of the anchor.
+  struct Lack {
+    // The reply of an older version does not say whether its entries are intact, so they are better than searched ones.
+    enum class Offer { kNone, kSearched, kPossiblyIntact };
+    Index from;  // it lacks the entries from this index on
+    Offer offer = Offer::kNone;
+    bool is_under_repair = false;
+  };
+
+  bool IsMember(const NodeId& node) const;
   absl::StatusOr<Reply> ServeEntries(const FetchEntriesRequest& request) const;
   void ServeChunk(const FetchSnapshotRequest& request, ReplyFn reply);
   // Returns the log index that a peer's snapshot must reach to be useful for this repair.
@@ -122,7 +139,9 @@ class Repair : public std::enable_shared_from_this<Repair> {
   void StoreChunk(const FetchSnapshotReply& chunk);
   enum class PeerFailure { kTemporary, kDataMissing };
   void SkipPeer(PeerFailure failure, const std::string& why);
-  void EndRound();
+  void OnLack(Lack lack);
+  bool UseLastResort();
+  void WaitForNextRound();
   void RetryUnreadableBlock();
   void Finish(absl::Status status);
   const NodeId& peer() const {
@@ -156,6 +175,10 @@ class Repair : public std::enable_shared_from_this<Repair> {
   // How each peer answered our request for the lost data, for example "sent data". Shown in progress reports and error
   // messages. Cleared before all peers are asked again.
   std::map<NodeId, std::string> peer_answers_;
+  // The peers that have no intact copy of the entry at `lacked_`.
+  std::map<NodeId, Lack> lacks_;
+  LogPosition lacked_;
+  Index searched_from_;  // set while the repair fetches searched entries, which may count from this index on
   // Whether every peer asked so far, in this pass over the peer list, has answered that it lacks the data we need.
   bool all_lack_data_ = true;
   // The repair fails once all peers have kept answering "I lack that data" for Config::timeout. This is when that

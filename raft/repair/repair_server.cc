@@ -37,7 +37,10 @@ RepairServer::EntriesOrRead RepairServer::ServeEntries(const FetchEntriesRequest
   // - We have committed an earlier entry with a term above anchor.term (terms never decrease along a log).
   const Index last = held ? anchor.index : std::min(anchor.index, core.commit());
   const bool replaced = !held && (last == anchor.index || log.TermAt(last) > anchor.term);
-  if (!held && !replaced) return Reply(std::move(answer));
+  if (!held && !replaced) {
+    answer.lacks_from = std::min(log.last().index + 1, anchor.index);
+    return Reply(std::move(answer));
+  }
   const Index first = std::min(request.first, last);
   if (first <= log.base().index) {
     answer.anchor = AnchorStatus::kCompacted;

@@ -51,7 +51,9 @@ absl::StatusOr<StartedNode> StartNode(Disk& disk, const History& history, const 
   StartedNode node;
   absl::StatusOr<DirectoryContents> read = startup.ReadDirectory();
   for (; read.ok() && read->damage; read = startup.ReadDirectory()) {
-    node.offered = read->damage->fragments;
+    const LogRepair& repair = *read->damage->log;
+    node.offered = repair.fragments();
+    node.offered->insert(node.offered->end(), repair.searched().begin(), repair.searched().end());
     RepairFromPeer(*read->damage->log, history);
   }
   if (!read.ok()) return read.status();

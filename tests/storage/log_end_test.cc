@@ -362,7 +362,8 @@ TEST_F(HeaderlessSegmentTest, IntactBatchSurvivesDamageToItsCopy) {
   TearCopy();
   EraseHeader(Segment(5));
   ExpectRepairUpTo(7);
-  ASSERT_TRUE(Repair()->Finish().ok());
+  auto repair = Repair();
+  ASSERT_TRUE(repair->UseSearchedEntries(/*peers_lack_from=*/{}) && repair->Finish().ok());
   EXPECT_EQ(Open(files_, options_).entries.size(), 7u);
 }
 

@@ -250,7 +250,8 @@ TEST_F(LogRepairTest, CorruptByteHidesOnlyItsOwnRecord) {
     files_.Put(kLog, bytes);
     size_t salvaged = 0;
     const auto repair = Repair();
-    for (const LogFragment& fragment : repair->fragments()) salvaged += fragment.entries.size();
+    for (const LogFragment& fragment : repair->searched().empty() ? repair->fragments() : repair->searched())
+      salvaged += fragment.entries.size();
     const auto is_intact = [&](const Entry& entry) { return bytes.find(Record(entry)) != std::string::npos; };
     EXPECT_EQ(salvaged, std::count_if(six_.begin(), six_.end(), is_intact)) << at;
   }
@@ -279,7 +280,7 @@ TEST_F(LogRepairTest, LastBatchOfASegmentIsSalvagedAfterItsBeginningIsDestroyed)
       const auto repair = LogRepair::Open(files, kDirectory, options);
       ASSERT_TRUE(repair.ok()) << repair.status();
       const auto has_the_rest = [](const LogFragment& fragment) { return fragment.LeadsTo({{2}, {13}}); };
-      EXPECT_TRUE(std::ranges::any_of((*repair)->fragments(), has_the_rest)) << closed << header_too;
+      EXPECT_TRUE(std::ranges::any_of((*repair)->searched(), has_the_rest)) << closed << header_too;
     }
   }
 }
@@ -297,7 +298,7 @@ TEST_F(LogRepairTest, EntriesBetweenTwoDamagedPlacesOfARepairedLogAreSalvaged) {
   files_.Put(path, bytes);
 
   const Entries between{six_[2], six_[3]};
-  EXPECT_THAT(Repair()->fragments(), ::testing::Contains(::testing::Field(&LogFragment::entries, between)));
+  EXPECT_THAT(Repair()->searched(), ::testing::Contains(::testing::Field(&LogFragment::entries, between)));
 }
 
 TEST_F(LogRepairTest, DamageInARepairedLogIsNoTornTailEvenWithoutTheRecordOfTheEnd) {
@@ -333,7 +334,7 @@ TEST_F(LogRepairTest, RecordInsideACorruptCommandIsNotSalvaged) {
   ASSERT_TRUE(Store(*Open(files_, WithEnd()).log, Vote(2, "a"), {six_[0], outer, six_[2]}).ok());
   std::string bytes = files_.Contents(kLog);
   files_.Put(kLog, bytes.replace(bytes.find(Record(outer)), 4, Length(0)));
-  EXPECT_EQ(Repair()->fragments().back().entries, Entries{six_[2]});
+  EXPECT_EQ(Repair()->searched().back().entries, Entries{six_[2]});
 }
 
 TEST_F(LogRepairTest, CorruptMarkerWithinATermNeedsNoPeer) {
@@ -487,6 +488,115 @@ TEST_F(LogRepairTest, RepairThatNeedsNoPeerSurvivesACrashAtAnyStep) {
     }
     EXPECT_EQ(Open(files_, WithEnd()).entries, six_);
   }
+}
+
+// ---- Records inside a value -----------------------------------------------------------------------------------------
+
+class ForgedMarker : public LogRepairTest {
+ protected:
+  // Writes `log_`. The command of entry 2 contains a marker for its own offset, and then `records`.
+  void WriteWith(const std::string& records, WalOptions options = WithEnd()) {
+    auto opened = Open(files_, options);
+    ASSERT_TRUE(Store(*opened.log, Vote(2, "a"), {log_[0]}).ok());
+    begin_ = opened.log->stats().end + wal::kMarkerRecordBytes;
+    const uint64_t at = begin_ + sizeof(uint32_t) + wal::kEntryBytes;
+    log_[1] = E(2, 2, Record(wal::Marker{at, at}) + records + "padding");
+    Write(*opened.log, {log_.begin() + 1, log_.end()});
+  }
+  void DestroyHeader() { files_.Put(kLog, files_.Contents(kLog).replace(begin_, 8, 8, '\0')); }
+  void ExpectLogAfter(LogRepair& repair) {
+    ASSERT_TRUE(repair.complete() && repair.Finish().ok());
+    const auto opened = Open(files_, WithEnd());
+    EXPECT_EQ(opened.entries, log_);
+    EXPECT_EQ(opened.hard_state, Vote(2, "a"));
+  }
+  static WalOptions WithoutCopies() {
+    WalOptions options = WithEnd();
+    options.copy_bytes = 0;
+    return options;
+  }
+
+  Entries log_{six_.begin(), six_.begin() + 4};
+  uint64_t begin_ = 0;  // the offset of entry 2
+};
+
+TEST_F(ForgedMarker, InARecognizableEntryIsSkippedWithoutASearch) {
+  WriteWith(Record(E(2, 2, "inner")));
+  CorruptEntry(2);
+  const auto repair = Repair();
+  EXPECT_EQ(repair->anchor(), log_[1].position());
+  EXPECT_TRUE(repair->searched().empty());
+}
+
+TEST_F(ForgedMarker, NoRecordAfterItCountsOrPreventsTheRepair) {
+  std::string owner;
+  wal::AppendOwner(owner, {"other", "no incarnation"});
+  for (const std::string& records : {Record(E(2, 2, "inner")), Record(Vote(9, "b")), Record(E(2, 2)) + Record(E(9, 2)),
+                                     Record(wal::Marker{}), owner}) {
+    files_ = FaultyFiles();
+    WriteWith(records);
+    DestroyHeader();
+    const auto repair = Repair();
+    ASSERT_TRUE(repair != nullptr && Peer{log_}.HelpToTheEnd(*repair).ok());
+    ExpectLogAfter(*repair);
+  }
+}
+
+TEST_F(ForgedMarker, SearchedEntriesCountOnlyWherePeersLackThemAndTheLaterFindWins) {
+  WriteWith(Record(E(2, 2, "inner")) + Record(E(3, 2, "inner")) + Record(E(4, 2, "inner")), WithoutCopies());
+  DestroyHeader();
+  const auto repair = Repair();
+  ASSERT_TRUE(repair->UseSearchedEntries(/*peers_lack_from=*/{3}));
+  ASSERT_EQ(repair->anchor(), log_[1].position());
+  ASSERT_TRUE(Peer{log_}.Help(*repair).ok());
+  ExpectLogAfter(*repair);
+}
+
+// The forged entry ends where the real one does, so the search takes it for the predecessor of entry 3.
+TEST_F(ForgedMarker, SearchedEntryDoesNotChangeATermThatIntactEntriesProve) {
+  WriteWith("", WithoutCopies());
+  const std::string inner = Record(E(2, 1));
+  const uint64_t end = begin_ + Record(log_[1]).size();
+  files_.Put(kLog, files_.Contents(kLog).replace(end - inner.size(), inner.size(), inner).replace(begin_, 40, 40, '?'));
+  const auto repair = Repair();
+  ASSERT_TRUE(repair->UseSearchedEntries(/*peers_lack_from=*/{3}));
+  EXPECT_EQ(repair->anchor(), log_[1].position());
+}
+
+TEST_F(ForgedMarker, BatchWithACopyInTheRecordOfTheEndIsIntact) {
+  log_[3] = E(4, 3);
+  WriteWith(Record(E(2, 2)) + Record(E(3, 3)) + std::string(500, 'x'));
+  ASSERT_FALSE(wal::ReadLogEnd(files_, kDirectory)->newest->batch.empty());
+  DestroyHeader();
+  EXPECT_EQ(Repair()->anchor(), log_[2].position());
+}
+
+TEST_F(ForgedMarker, WithoutTheRecordOfTheEndNeitherItsVoteNorItsEndCounts) {
+  log_.resize(2);
+  WriteWith(Record(Vote(9, "b")) + Record(E(2, 9)) + Record(wal::Marker{}));
+  DestroyHeader();
+  ASSERT_TRUE(files_.Remove(wal::LogEndPath(kDirectory)).ok());
+  const auto repair = Repair();
+  EXPECT_TRUE(repair->may_have_forgotten());
+  ASSERT_TRUE(repair->DropSearchedEnd());
+  log_.resize(1);
+  ExpectLogAfter(*repair);
+}
+
+TEST_F(ForgedMarker, EndThatTheRecordOfTheEndShowsIsNeverDropped) {
+  WriteWith("", WithoutCopies());
+  DestroyHeader();
+  EXPECT_FALSE(Repair()->DropSearchedEnd());
+}
+
+TEST_F(ForgedMarker, InAnInterruptedEntryIsNoEvidenceEvenWithoutTheRecordOfTheEnd) {
+  log_.resize(2);
+  WriteWith(Record(E(2, 2, "inner")));
+  CorruptEntry(2);
+  ASSERT_TRUE(files_.Remove(wal::LogEndPath(kDirectory)).ok());
+  const auto opened = Wal::Open(files_, kDirectory, WithEnd());
+  ASSERT_EQ(opened.status(), absl::OkStatus());
+  EXPECT_EQ(opened->entries, Entries{log_[0]});
 }
 
 // ---- Corruption at every position -----------------------------------------------------------------------------------

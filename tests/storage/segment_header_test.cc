@@ -68,11 +68,12 @@ TEST_F(DamagedSegmentHeader, TransientReadErrorIsHarmless) {
   EXPECT_EQ(Open(files, options_).entries, entries_);
 }
 
-TEST_F(DamagedSegmentHeader, EntriesAfterALostHeaderAreUsed) {
+TEST_F(DamagedSegmentHeader, EntriesAfterALostHeaderAreUsedIfNoPeerHasThem) {
   WriteAndCrash(files_);
   EraseHeader(middle_);
   auto repair = Repair();
-  ASSERT_TRUE(repair->complete());
+  ASSERT_FALSE(repair->complete());
+  ASSERT_TRUE(repair->UseSearchedEntries(/*peers_lack_from=*/{}) && repair->complete());
   ASSERT_TRUE(repair->Finish().ok());
   EXPECT_EQ(Open(files_, options_).entries, entries_);
 }

@@ -44,6 +44,7 @@ inline WalOptions WithEnd() {
   options.sector_bytes = 512;
   options.record_log_end = ProtectionsUnderTest().record_log_end;
   options.batch_copy = ProtectionsUnderTest().batch_copy;
+  options.distrust_searched_records = ProtectionsUnderTest().distrust_searched_records;
   return options;
 }
 // Returns options that split the log into segments of about `bytes` bytes. The default size fits two test entries.

@@ -35,7 +35,7 @@ TEST(WireFields, OfRequestsSurviveEncoding) {
   ExpectAllFieldsSurvive(TimeoutNowRequest{{7}, "n1", header});
   ExpectAllFieldsSurvive(IdentifyRequest{"n1", header});
   ExpectAllFieldsSurvive(JoinRequest{"n1", "host:7001", header});
-  ExpectAllFieldsSurvive(FetchEntriesRequest{"n1", {200}, kAt, header});
+  ExpectAllFieldsSurvive(FetchEntriesRequest{"n1", {200}, kAt, header, {250}});
   ExpectAllFieldsSurvive(FetchSnapshotRequest{"n1", {200}, kAt, 9, header});
 }
 
@@ -50,7 +50,8 @@ TEST(WireFields, OfRepliesSurviveEncoding) {
   ExpectAllFieldsSurvive(ReadIndexReply{{7}, Index{300}});
   ExpectAllFieldsSurvive(TimeoutNowReply{{7}, true});
   ExpectAllFieldsSurvive(ForwardReply{{7}, {{8, kAt, "text", true, true}}});
-  ExpectAllFieldsSurvive(FetchEntriesReply{{7}, AnchorStatus::kHeld, kAt, kEntries, {100}, {{2}, {150}}, {{1}, {50}}});
+  ExpectAllFieldsSurvive(
+      FetchEntriesReply{{7}, AnchorStatus::kHeld, kAt, kEntries, {100}, {{2}, {150}}, {{1}, {50}}, {250}});
   ExpectAllFieldsSurvive(FetchSnapshotReply{{7}, kAt, 14, Bytes("chunk")});
   ExpectAllFieldsSurvive(JoinReply{"n2", {{"n2", "host:7002"}}, "why"});
 }

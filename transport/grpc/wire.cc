@@ -339,6 +339,7 @@ pb::FetchEntriesRequest Encode(const FetchEntriesRequest& request) {
   message.set_first_index(request.first.value);
   message.set_anchor_index(request.anchor.index.value);
   message.set_anchor_term(request.anchor.term.value);
+  message.set_searched_from_index(request.searched_from.value);
   EncodeHeader(request.header, *message.mutable_header());
   return message;
 }
@@ -347,7 +348,8 @@ absl::StatusOr<FetchEntriesRequest> Decode(pb::FetchEntriesRequest&& message) {
   FetchEntriesRequest request{.from = std::move(*message.mutable_from()),
                               .first = {message.first_index()},
                               .anchor = {.term = {message.anchor_term()}, .index = {message.anchor_index()}},
-                              .header = DecodeHeader(*message.mutable_header())};
+                              .header = DecodeHeader(*message.mutable_header()),
+                              .searched_from = {message.searched_from_index()}};
   if (!request.first) return absl::InvalidArgumentError("first_index: must not be 0");
   if (request.anchor.index < request.first) {
     return absl::InvalidArgumentError(
@@ -367,6 +369,7 @@ pb::FetchEntriesResponse Encode(const FetchEntriesReply& reply) {
   message.set_snapshot_term(reply.snapshot.term.value);
   message.set_held_index(reply.held.index.value);
   message.set_held_term(reply.held.term.value);
+  message.set_lacks_from_index(reply.lacks_from.value);
   for (const Entry& entry : reply.entries) EncodeEntry(entry, message.add_entries());
   return message;
 }
@@ -381,7 +384,8 @@ absl::StatusOr<FetchEntriesReply> Decode(pb::FetchEntriesResponse&& message) {
                            .entries = *std::move(entries),
                            .first_index = {message.first_log_index()},
                            .snapshot = {.term = {message.snapshot_term()}, .index = {message.snapshot_index()}},
-                           .held = {.term = {message.held_term()}, .index = {message.held_index()}}};
+                           .held = {.term = {message.held_term()}, .index = {message.held_index()}},
+                           .lacks_from = {message.lacks_from_index()}};
 }
 
 pb::FetchSnapshotRequest Encode(const FetchSnapshotRequest& request) {

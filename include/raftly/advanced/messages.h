@@ -245,6 +245,9 @@ struct FetchEntriesRequest {
   Index first;
   LogPosition anchor;
   MessageHeader header = {};
+  // A peer under repair that has found the anchor only by searching may send such entries from this index on. If this
+  // is 0, the sender cannot tell them from intact ones, and gets none.
+  Index searched_from = {};
 
   bool operator==(const FetchEntriesRequest&) const = default;
 };
@@ -254,10 +257,14 @@ struct FetchEntriesReply {
   AnchorStatus anchor = AnchorStatus::kMissing;
   // Position of the entry just before `entries`. Set only if the field `anchor` is kHeld or kReplaced.
   LogPosition previous;
-  Entries entries;        // as many of the requested entries as fit into one message
-  Index first_index;      // the first index in the peer's log
+  Entries entries;  // as many of the requested entries as fit into one message
+  // The first index in the peer's log. A peer under repair says 0 if it has no intact copy of the anchor, or cannot
+  // tell. `entries` may then have been found only by searching (raft/storage/wal/log_repair.h).
+  Index first_index;
   LogPosition snapshot;   // last entry that the peer's newest snapshot covers; index 0 if it has no snapshot
   LogPosition held = {};  // like MessageHeader::to_held: an entry that the sender of the request is known to have had
+  // The peer has no intact copy of any entry from this index up to the anchor. 0 if it has the anchor, or does not say.
+  Index lacks_from = {};
 
   bool operator==(const FetchEntriesReply&) const = default;
 };

@@ -83,6 +83,8 @@ struct Protections {
   bool sync_failure_is_fatal = true;     // a failed sync is not retried, because a retry could falsely succeed
   // §5.3: a node repairs its corrupt log only from a peer whose log matches in index and term, not just in index.
   bool repair_log_matching = true;
+  // Records that a search has found behind damage may be bytes inside a value, so they count only as a last resort.
+  bool distrust_searched_records = true;
   // Before a node acknowledges anything, a separate file records how long its log is. So recovery cannot mistake damage
   // at the end of the log for an interrupted write.
   bool record_log_end = true;

@@ -41,6 +41,7 @@ struct LogEnd {
   uint64_t offset = 0;     // so many bytes of that segment were durable
   std::string summary;     // the result of EncodeSummary
   std::string batch = {};  // a copy of the bytes before `offset`, if the segment itself may lack them
+  std::string summary_before_batch = {};
 };
 
 // The size and checksum of a torn or damaged copy, from the intact head of its slot.

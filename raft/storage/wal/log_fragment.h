@@ -5,7 +5,9 @@
 // fragment is correct up to that entry.
 #pragma once
 
+#include <algorithm>
 #include <optional>
+#include <vector>
 
 #include "raftly/types.h"
 
@@ -35,5 +37,23 @@ struct LogFragment {
   // True if this fragment contains the entry at `position` and knows the index and term of the preceding entry.
   bool LeadsTo(LogPosition position) const { return first().index < position.index && Matches(position); }
 };
+
+// Returns the last fragment that leads to `position`, or null. If a search has found an entry twice, the earlier find
+// may lie inside the value of a damaged entry, which comes before the real one in the file.
+inline const LogFragment* FindLeadingTo(const std::vector<LogFragment>& fragments, LogPosition position) {
+  const auto found = std::find_if(fragments.rbegin(), fragments.rend(),
+                                  [&](const LogFragment& fragment) { return fragment.LeadsTo(position); });
+  return found == fragments.rend() ? nullptr : &*found;
+}
+
+// Returns the lowest index from which `fragments` lead to no entry before `end`.
+inline Index LacksFrom(const std::vector<LogFragment>& fragments, Index end) {
+  Index from{1};
+  for (const LogFragment& fragment : fragments) {
+    const Index after = std::min(fragment.last().index + 1, end);
+    if (fragment.first().index + 1 < after) from = std::max(from, after);
+  }
+  return from;
+}
 
 }  // namespace raftly

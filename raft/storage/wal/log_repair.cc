@@ -40,23 +40,25 @@ std::vector<LogFragment> SalvageEntries(const wal::HeaderlessSegment& segment) {
   wal::WalContents contents;
   contents.follows_base = false;
   const wal::LogEnd end{.offset = segment.end};
-  if (!wal::Recover(segment.bytes, segment.path, {}, /*last=*/false, contents, wal::OnCorruption::kCollect, &end).ok())
+  if (!wal::Recover(segment.bytes, segment.path, {}, /*last=*/false, contents, wal::OnCorruption::kSearch, &end).ok())
     return {};
   contents.EndFragment();
   return std::move(contents.fragments);
 }
 
-// Fills in the position before each fragment, where an earlier entry of the same term proves it. Without it, two nodes
-// with damage in adjacent entries could not repair each other.
+// Returns the position before `position`, if an earlier entry of the same term proves it.
+std::optional<LogPosition> InferPrevious(const std::vector<LogFragment>& fragments, LogPosition position) {
+  const bool proven = std::any_of(fragments.begin(), fragments.end(), [&](const LogFragment& other) {
+    const LogPosition earlier = other.PositionAt(std::min(other.last().index, position.index - 1));
+    return earlier.term == position.term && earlier.index < position.index;
+  });
+  return proven ? std::optional(LogPosition{position.term, position.index - 1}) : std::nullopt;
+}
+
+// Without these positions, two nodes with damage in adjacent entries could not repair each other.
 void InferPreviousPositions(std::vector<LogFragment>& fragments) {
   for (LogFragment& fragment : fragments) {
-    if (fragment.previous) continue;
-    const LogPosition first = fragment.first();
-    const bool proven = std::any_of(fragments.begin(), fragments.end(), [&](const LogFragment& other) {
-      const LogPosition earlier = other.PositionAt(std::min(other.last().index, first.index - 1));
-      return earlier.term == first.term && earlier.index < first.index;
-    });
-    if (proven) fragment.previous = LogPosition{first.term, first.index - 1};
+    if (!fragment.previous) fragment.previous = InferPrevious(fragments, fragment.first());
   }
 }
 
@@ -66,19 +68,35 @@ absl::StatusOr<std::unique_ptr<LogRepair>> LogRepair::Open(FileSystem& files, co
                                                            WalOptions options) {
   absl::StatusOr<std::unique_ptr<FileLock>> lock = LockDataDirectory(files, directory);
   if (!lock.ok()) return lock.status();
-  absl::StatusOr<wal::RecoveredLog> found = wal::RecoverLog(files, directory, options, wal::OnCorruption::kCollect);
-  if (!found.ok()) return found.status();
-  return std::unique_ptr<LogRepair>(new LogRepair(files, directory, options, *std::move(lock), *std::move(found)));
+  return Read(files, directory, options, *std::move(lock));
 }
 
 absl::StatusOr<std::string> LogRepair::Inspect(FileSystem& files, const std::string& directory) {
-  absl::StatusOr<wal::RecoveredLog> found = wal::RecoverLog(files, directory, {}, wal::OnCorruption::kCollect);
+  const absl::StatusOr<std::unique_ptr<LogRepair>> repair = Read(files, directory, {}, nullptr);
+  if (!repair.ok()) return repair.status();
+  return (*repair)->Describe();
+}
+
+absl::StatusOr<std::unique_ptr<LogRepair>> LogRepair::Read(FileSystem& files, const std::string& directory,
+                                                           WalOptions options, std::unique_ptr<FileLock> lock) {
+  using enum wal::OnCorruption;
+  absl::StatusOr<wal::RecoveredLog> found =
+      wal::RecoverLog(files, directory, options, options.distrust_searched_records ? kCollect : kSearch);
   if (!found.ok()) return found.status();
-  return LogRepair(files, directory, {}, nullptr, *std::move(found)).Describe();
+  wal::WalContents searched;
+  searched.follows_base = false;
+  if (found->contents.has_skipped_bytes || !found->headerless.empty()) {
+    absl::StatusOr<wal::RecoveredLog> again = wal::RecoverLog(files, directory, options, kSearch);
+    // What a search finds must not prevent a repair that does not need it.
+    if (!again.ok() && !absl::IsDataLoss(again.status())) return again.status();
+    if (again.ok()) searched = std::move(again->contents);
+  }
+  return std::unique_ptr<LogRepair>(
+      new LogRepair(files, directory, options, std::move(lock), *std::move(found), std::move(searched)));
 }
 
 LogRepair::LogRepair(FileSystem& files, std::string directory, WalOptions options, std::unique_ptr<FileLock> lock,
-                     wal::RecoveredLog found)
+                     wal::RecoveredLog found, wal::WalContents searched)
     : files_(files),
       directory_(std::move(directory)),
       options_(options),
@@ -86,15 +104,20 @@ LogRepair::LogRepair(FileSystem& files, std::string directory, WalOptions option
       found_(std::move(found)),
       may_have_forgotten_(!found_.contents.has_hard_state || !found_.contents.has_last()) {
   found_.contents.EndFragment();
-  const size_t last_fragment = fragments().size() - 1;
+  InferPreviousPositions(found_.contents.fragments);
+  repaired_ = fragments().back();
+  last_in_log_ = repaired_.last();
+  searched.EndFragment();
+  searched_ = std::move(searched.fragments);
+  // The node need not keep entries after the last certain one. It tries to, because a damaged peer may need them.
+  if (may_have_forgotten_ && !searched_.empty() && last_in_log_ < searched_.back().last())
+    repaired_ = {searched_.back().last(), {}};
   // Salvage entries from log files whose header is lost. These files' place in the log is unknown, so use them only to
   // fill gaps, never to find the log's end. Filling gaps is safe, as index and term identify an entry (Log Matching).
   for (const wal::HeaderlessSegment& segment : found_.headerless) {
-    for (LogFragment& fragment : SalvageEntries(segment)) found_.contents.fragments.push_back(std::move(fragment));
+    for (LogFragment& fragment : SalvageEntries(segment)) searched_.push_back(std::move(fragment));
   }
-  InferPreviousPositions(found_.contents.fragments);
-  repaired_ = fragments()[last_fragment];
-  last_in_log_ = repaired_.last();
+  InferPreviousPositions(searched_);
   UseOwnData();
 }
 
@@ -126,9 +149,8 @@ void LogRepair::StartFromSnapshot(LogPosition snapshot) {
 // the end of the log towards its beginning.
 void LogRepair::UseOwnData() {
   while (!CannotPrecede(base_, anchor())) {
-    const auto earlier = std::find_if(fragments().begin(), fragments().end(),
-                                      [this](const LogFragment& fragment) { return fragment.LeadsTo(anchor()); });
-    if (earlier == fragments().end()) return;
+    const LogFragment* earlier = FindLeadingTo(fragments(), anchor());
+    if (earlier == nullptr) return;
     Prepend(*earlier);
   }
   // As in InstallSnapshot (Figure 13), keep the later entries only if the log contains the snapshot's last entry.
@@ -143,7 +165,9 @@ void LogRepair::Prepend(const LogFragment& fragment) {
   const Index end = repaired_.previous ? anchor().index + 1 : anchor().index;
   const auto count = static_cast<std::ptrdiff_t>(end - fragment.entries.front().index);
   repaired_.entries.insert(repaired_.entries.begin(), fragment.entries.begin(), fragment.entries.begin() + count);
-  repaired_.previous = fragment.previous;
+  // Intact entries take precedence, because `fragment` may have been found by searching.
+  const std::optional<LogPosition> proven = InferPrevious(fragments(), repaired_.entries.front().position());
+  repaired_.previous = proven ? proven : fragment.previous;
 }
 
 void LogRepair::Replace(LogFragment committed) {
@@ -177,6 +201,28 @@ absl::Status LogRepair::AddEntries(AnchorStatus anchor_status, LogPosition previ
   }
   UseOwnData();
   return absl::OkStatus();
+}
+
+Index LogRepair::FirstWithoutIntactCopy(Index peers_lack_from) const {
+  return std::min(std::max({peers_lack_from, LacksFrom(fragments(), anchor().index), first()}), anchor().index);
+}
+
+bool LogRepair::UseSearchedEntries(Index peers_lack_from) {
+  const LogFragment* found = FindLeadingTo(searched_, anchor());
+  if (found == nullptr) return false;
+  const Index from = std::max(FirstWithoutIntactCopy(peers_lack_from), found->first().index + 1);
+  fetched_.reset();
+  Prepend({found->PositionAt(from - 1), Entries(found->Find(from), found->Find(anchor().index) + 1)});
+  UseOwnData();
+  return true;
+}
+
+bool LogRepair::DropSearchedEnd() {
+  if (!repaired_.entries.empty() || anchor() <= last_in_log_) return false;
+  repaired_ = fragments().back();
+  fetched_.reset();
+  UseOwnData();
+  return true;
 }
 
 Index LogRepair::replaced_from() const {

@@ -13,6 +13,13 @@
 //
 // A snapshot that contains the corrupt part replaces all entries up to its last one (Figure 13, rules 6 and 7).
 //
+// All this needs records that the node has really written. If damage destroys the length of a record, the next record
+// can only be found by searching. But a client's value can contain anything, also records with valid checksums, and no
+// search can tell them from real ones. So all that lies between such damage and the next certain boundary (the end of
+// the segment, or an offset in raft.end) counts as corrupt. The entries that a search finds there are called searched.
+// They count only when every member has answered that it has no intact copy, and only for those indexes (repair.h). A
+// searched term or vote never counts, nor does a searched end of the log unless a peer needs it or has it too.
+//
 // Peers cannot restore this node's term and vote, or tell where its log ended. A repair needs a copy of these facts
 // after the corrupt part, in the log or in raft.end (log_end.h).
 //
@@ -30,6 +37,7 @@
 //   ... and a peer has compacted the missing entries       loads the peer's snapshot, then starts again
 //   ... and the node knows of no other cluster member      gives up: there is no peer to ask
 //   ... and a peer cannot be reached                       tries again; meanwhile it neither votes nor accepts entries
+//   ... and no member has an intact copy of an entry       takes a searched one, its own or that of a damaged peer
 //   ... and an unreadable block becomes readable           reads its files again, if the peers have not helped
 //   ... and for a minute all peers lack that entry         gives up (the minute lets a lagging peer catch up)
 //   the end of the log is lost                             repairs it in the same way: raft.end has these facts
@@ -72,8 +80,10 @@ class LogRepair {
   // directory.
   static absl::StatusOr<std::string> Inspect(FileSystem& files, const std::string& directory);
 
-  // The intact parts of the corrupt log, oldest first. Exception: parts from log files that lack a header come last.
+  // The intact parts of the corrupt log, oldest first.
   const std::vector<LogFragment>& fragments() const { return found_.contents.fragments; }
+  // All that a search finds in the log, including the intact parts. Empty if there is nothing to search.
+  const std::vector<LogFragment>& searched() const { return searched_; }
   const std::vector<wal::UnreadableBlock>& unreadable_blocks() const { return found_.unreadable; }
   // Returns a readable description of the corrupt records and the missing entries. If all records are intact, the
   // description begins with `cause`, the error that made the repair necessary.
@@ -101,6 +111,13 @@ class LogRepair {
   // Returns InvalidArgument if the peer sent entries that were not requested.
   // Requires: the reply says that the peer can supply entries (`anchor` is kHeld or kReplaced).
   absl::Status AddEntries(AnchorStatus anchor, LogPosition previous, const Entries& entries);
+  // Returns the index from which searched entries may count, if all peers lack intact copies from `peers_lack_from` on.
+  Index FirstWithoutIntactCopy(Index peers_lack_from) const;
+  // Adds this node's searched entries from that index up to the anchor. Returns false if it has not found the anchor.
+  bool UseSearchedEntries(Index peers_lack_from);
+  // If nothing but a search shows that the log reached the anchor, ends the log with its last intact entry instead, and
+  // returns true. That happens only with may_have_forgotten(), so it breaks no promise of this node.
+  bool DropSearchedEnd();
   uint64_t entries_fetched() const { return entries_fetched_; }
   // Returns the index from which the repair has replaced this node's entries, or 0 if it has replaced none. Entries are
   // replaced if they conflict with a peer's entries or with a snapshot. Requires: complete().
@@ -114,7 +131,9 @@ class LogRepair {
 
  private:
   LogRepair(FileSystem& files, std::string directory, WalOptions options, std::unique_ptr<FileLock> lock,
-            wal::RecoveredLog found);
+            wal::RecoveredLog found, wal::WalContents searched);
+  static absl::StatusOr<std::unique_ptr<LogRepair>> Read(FileSystem& files, const std::string& directory,
+                                                         WalOptions options, std::unique_ptr<FileLock> lock);
   void Prepend(const LogFragment& fragment);
   void Replace(LogFragment committed);
   void UseOwnData();
@@ -125,6 +144,7 @@ class LogRepair {
   const WalOptions options_;
   std::unique_ptr<FileLock> lock_;
   wal::RecoveredLog found_;
+  std::vector<LogFragment> searched_;
   const bool may_have_forgotten_;
   LogPosition last_in_log_;
   LogPosition base_;

@@ -45,7 +45,7 @@ struct RecoveredLog {
   // Files left over from a crash, which the caller may delete. They are temporary segments, or segments of a log that
   // was discarded.
   std::vector<std::string> obsolete_files;
-  // Log files whose header is lost. Filled only if RecoverLog() is called with OnCorruption::kCollect.
+  // Log files whose header is lost. Always empty with OnCorruption::kFail.
   std::vector<HeaderlessSegment> headerless;
   std::vector<UnreadableBlock> unreadable;
   uint64_t next_sequence = 1;  // higher than the sequence number in any file of the directory

@@ -39,13 +39,14 @@ struct WalOptions {
   uint64_t copy_bytes = UINT64_MAX;
   // The most that a power failure can garble around a write. Most disks have physical sectors of this size.
   uint64_t sector_bytes = 4096;
-  // The next six fields enable safety measures. Only lab experiments turn them off, to show what goes wrong.
+  // The next seven fields enable safety measures. Only lab experiments turn them off, to show what goes wrong.
   bool verify_checksums = true;
   bool truncate_torn_tail = true;
   bool sync_failure_is_fatal = true;
   bool preallocate_log = true;
   bool record_log_end = true;
   bool batch_copy = true;
+  bool distrust_searched_records = true;
   bool sync = true;  // if false, Sync writes the records but does not make them durable
   // If true, Open() returns DataLoss for a missing log instead of creating one. Set it if the node is known to have had
   // a log in this directory.
@@ -60,6 +61,7 @@ inline WalOptions WithProtections(WalOptions options, const Protections& protect
   options.preallocate_log = protections.preallocate_log;
   options.record_log_end = protections.record_log_end;
   options.batch_copy = protections.batch_copy;
+  options.distrust_searched_records = protections.distrust_searched_records;
   options.sync = protections.sync_before_send;
   return options;
 }

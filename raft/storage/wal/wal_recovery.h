@@ -17,9 +17,15 @@
 
 namespace raftly::wal {
 
-// How recovery reacts to corruption in the log. With kFail, it returns an error. With kCollect, it skips the corrupt
-// bytes and notes their location, so that the log can be repaired later (log_repair.h).
-enum class OnCorruption { kFail, kCollect };
+// How recovery reacts to corruption in the log.
+enum class OnCorruption {
+  kFail,  // It returns an error.
+  // It notes the location for a repair (log_repair.h), and continues at the next offset where a record is certain to
+  // begin. So it never mistakes bytes inside a command for a record.
+  kCollect,
+  // The same, but it continues at the next bytes that look like a record. They may be part of a command.
+  kSearch,
+};
 
 // The contents of all log files that were read so far.
 struct WalContents {
@@ -28,7 +34,7 @@ struct WalContents {
   Entries entries;
   EntryOffsetIndex entry_offsets;
 
-  // One description for each corrupt part of the log. Filled only with OnCorruption::kCollect.
+  // One description for each corrupt part of the log. Always empty with OnCorruption::kFail.
   // Corrupt parts split the log into intact pieces. The piece after the last corrupt part is stored in `base` and
   // `entries`, and the earlier pieces in `fragments`.
   std::vector<std::string> corrupt_ranges;
@@ -37,6 +43,8 @@ struct WalContents {
   bool follows_base = true;
   // Whether `hard_state` is known to be up to date. False if a corrupt part of the log may hide a newer term or vote.
   bool has_hard_state = true;
+  // Whether recovery has skipped bytes in which OnCorruption::kSearch might find more.
+  bool has_skipped_bytes = false;
 
   LogPosition last() const { return entries.empty() ? base : entries.back().position(); }
   // Whether the index and term of the log's last entry are known. They may have been lost in a corrupt part of the log.
@@ -63,7 +71,7 @@ std::optional<SegmentHeader> ReadSegmentHeader(std::string_view bytes);
 // corrupt, or if a record has a valid checksum but invalid contents.
 // - `path` is used in error messages.
 // - `last` is true for the log's last file. Only that file may end with an interrupted write.
-// - `on_corruption` may be set to kCollect, to skip corrupt records instead of failing.
+// - `on_corruption` may be set to kCollect or kSearch, to skip corrupt records instead of failing.
 // - `known_end`, if not null, is the record of raft.end that refers to this file.
 // - `end_is_exact` is true if both records of raft.end are intact, so that nothing after them was acknowledged.
 absl::StatusOr<SegmentEnd> Recover(std::string_view bytes, const std::string& path, const WalOptions& options,

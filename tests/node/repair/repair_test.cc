@@ -57,7 +57,7 @@ class Witness : public NodeObserver {
 absl::StatusOr<Reply> NotThere(const Request&) { return absl::UnavailableError("not there"); }
 absl::StatusOr<Reply> Missing(const Request& request) {
   if (!std::holds_alternative<FetchEntriesRequest>(request)) return NotThere(request);
-  return Reply(FetchEntriesReply{.anchor = AnchorStatus::kMissing});
+  return Reply(FetchEntriesReply{.anchor = AnchorStatus::kMissing, .first_index = {1}});
 }
 
 class DamagedNode : public ::testing::Test {
@@ -112,7 +112,7 @@ class DamagedNode : public ::testing::Test {
       const auto* wanted = std::get_if<FetchEntriesRequest>(&request);
       if (wanted == nullptr) return NotThere(request);
       const uint64_t first = wanted->first.value;
-      FetchEntriesReply reply{.anchor = AnchorStatus::kHeld};
+      FetchEntriesReply reply{.anchor = AnchorStatus::kHeld, .first_index = {1}};
       if (first > 1) reply.previous = log[first - 2].position();
       for (uint64_t i = first; i <= wanted->anchor.index.value; ++i) reply.entries.push_back(log[i - 1]);
       return Reply(reply);
@@ -283,8 +283,8 @@ TEST_F(DamagedNode, AsksAgainIfAllPeersLackTheMissingEntriesForNow) {
   const Entry theirs{{2}, {2}, EntryType::kNormal, Bytes("theirs")};
   three.SetPeerHandler([&](const Request& request) -> absl::StatusOr<Reply> {
     if (!std::holds_alternative<FetchEntriesRequest>(request)) return NotThere(request);
-    return Reply(
-        FetchEntriesReply{.anchor = AnchorStatus::kReplaced, .previous = log_[0].position(), .entries = {theirs}});
+    return Reply(FetchEntriesReply{
+        .anchor = AnchorStatus::kReplaced, .previous = log_[0].position(), .entries = {theirs}, .first_index = {1}});
   });
   ASSERT_TRUE(RepairedLog());
   EXPECT_EQ(LogOfNode(), (Entries{log_[0], theirs}));
@@ -409,6 +409,130 @@ TEST_F(DamagedNode, CanBeStoppedDuringARepair) {
   node().Stop();
   EXPECT_TRUE(witness_.fatal().ok());
   EXPECT_FALSE(witness_.Saw(RepairEvent::Phase::kDone));
+}
+
+// Entry 2 is unrecognizable, so the node finds entries 3 to 5 only by searching.
+class NodeWithSearchedEntries : public DamagedNode {
+ protected:
+  NodeWithSearchedEntries() : NodeWithSearchedEntries({"node1", "node2", "node3"}) {}
+  explicit NodeWithSearchedEntries(const std::set<NodeId>& voters) : DamagedNode(Saying({1}, voters)) {
+    config_.members_may_change = true;
+    wal::AppendEntry(record_, log_[1]);
+    offset_ = Contents().find(record_.substr(0, wal::kEntryBytes));
+    FlipAt(Path(), offset_);
+  }
+
+  std::string Path() const { return config_.data_dir + "/raft.wal"; }
+  std::string Contents() { return files_->Read(Path()).value(); }
+  // A peer of an older version, which is under repair itself. It cannot say how it has found `log`.
+  FakePeer::PeerHandler OlderAndDamaged(const Entries& log) {
+    return [this, log](const Request& request) -> absl::StatusOr<Reply> {
+      const auto* wanted = std::get_if<FetchEntriesRequest>(&request);
+      if (wanted == nullptr || wanted->anchor.index.value > log.size()) {
+        return absl::FailedPreconditionError(
+            "this node is repairing its corrupt log or snapshot, and accepts no requests until it has finished");
+      }
+      absl::StatusOr<Reply> reply = Holding(log)(request);
+      std::get<FetchEntriesReply>(*reply).first_index = {};
+      return reply;
+    };
+  }
+  bool Waits() {
+    return Eventually([&] { return witness_.Saw(RepairEvent::Phase::kWaits); }) && node().status().repairing;
+  }
+
+  std::string record_;  // of entry 2
+  size_t offset_ = 0;
+};
+
+TEST_F(NodeWithSearchedEntries, PrefersAnIntactCopyToTheOfferOfAnOlderDamagedPeer) {
+  Entries forged = log_;
+  forged[1].data = Bytes("forged");
+  FakePeer older(network_, "node2", OlderAndDamaged(forged)), away(network_, "node3", NotThere);
+  ASSERT_TRUE(Start().ok());
+  ASSERT_TRUE(Waits());
+  away.SetPeerHandler(Holding(log_));
+  ASSERT_TRUE(RepairedLog());
+  EXPECT_EQ(LogOfNode(), log_);
+}
+
+TEST_F(NodeWithSearchedEntries, IsRepairedAmongOlderPeersThatAreAllDamaged) {
+  // The node's own entry 3 is searched, whereas that of the peer may be intact.
+  log_[2].data = Bytes("the real command 3");
+  FakePeer two(network_, "node2", OlderAndDamaged({log_[0]})),
+      three(network_, "node3", OlderAndDamaged({log_.begin(), log_.begin() + 3}));
+  ASSERT_TRUE(Start().ok());
+  ASSERT_TRUE(RepairedLog());
+  EXPECT_EQ(LogOfNode(), log_);
+}
+
+TEST_F(NodeWithSearchedEntries, DoesNotWaitForARemovedPeerThatOnlyItsSettingsName) {
+  config_.core.peers.push_back("node9");
+  FakePeer two(network_, "node2", Missing), three(network_, "node3", OlderAndDamaged({log_[0], log_[1]}));
+  ASSERT_TRUE(Start().ok());
+  ASSERT_TRUE(RepairedLog());
+  EXPECT_EQ(LogOfNode(), log_);
+}
+
+TEST_F(NodeWithSearchedEntries, OffersThemOnlyToAPeerThatCanTellThemFromIntactOnes) {
+  FakePeer peer(network_, "node2", NotThere);
+  ASSERT_TRUE(Start().ok());
+  ASSERT_TRUE(Waits());
+  FetchEntriesRequest request{.from = "node2", .first = {3}, .anchor = log_[4].position()};
+  EXPECT_TRUE(absl::IsUnavailable(peer.Ask("node1", request).status()));
+  request.searched_from = {5};
+  const FetchEntriesReply offer{
+      .anchor = AnchorStatus::kHeld, .previous = log_[3].position(), .entries = {log_[4]}, .lacks_from = {2}};
+  EXPECT_EQ(std::get<FetchEntriesReply>(peer.Ask("node1", request).value()), offer);
+}
+
+TEST_F(NodeWithSearchedEntries, DropsThemIfNothingElseShowsTheEndAndNoPeerNeedsThem) {
+  ASSERT_TRUE(std::filesystem::remove(root_ / "node1" / "raft.end"));
+  FakePeer two(network_, "node2", Missing), three(network_, "node3", Missing);
+  ASSERT_TRUE(Start().ok());
+  ASSERT_TRUE(RepairedLog());
+  EXPECT_EQ(LogOfNode(), Entries{log_[0]});
+  EXPECT_FALSE(node().status().may_vote);
+}
+
+TEST_F(NodeWithSearchedEntries, KeepsThemForADamagedPeerEvenIfNothingElseShowsTheEnd) {
+  ASSERT_TRUE(std::filesystem::remove(root_ / "node1" / "raft.end"));
+  FakePeer two(network_, "node2", Missing), three(network_, "node3", OlderAndDamaged({log_[0], log_[1]}));
+  ASSERT_TRUE(Start().ok());
+  ASSERT_TRUE(RepairedLog());
+  EXPECT_EQ(LogOfNode(), log_);
+}
+
+class SingleNodeWithSearchedEntries : public NodeWithSearchedEntries {
+ protected:
+  SingleNodeWithSearchedEntries() : NodeWithSearchedEntries({"node1"}) { config_.core.peers.clear(); }
+};
+
+TEST_F(SingleNodeWithSearchedEntries, UsesThemIfTheDamageHasHitNoEntry) {
+  const std::string without_next_marker = record_ + std::string(wal::kMarkerRecordBytes, '\0');
+  const std::string bytes = Contents().replace(offset_, without_next_marker.size(), without_next_marker);
+  ASSERT_TRUE(files_->ReplaceAtomically(Path(), bytes).ok());
+  ASSERT_EQ(Start(), absl::OkStatus());
+  const Entries log = LogOfNode();
+  ASSERT_GE(log.size(), log_.size());
+  EXPECT_EQ(Entries(log.begin(), log.begin() + 5), log_);
+}
+
+TEST_F(SingleNodeWithSearchedEntries, DoesNotStartIfAnEntryIsLost) { EXPECT_TRUE(absl::IsDataLoss(Start())); }
+
+TEST(MembersOfCorruptDirectory, SearchedEntryAddsMembersButRemovesAndRedirectsNone) {
+  const auto listing = [](Index index, const std::map<NodeId, Member>& nodes) {
+    Configuration configuration;
+    for (const auto& [node, member] : nodes) configuration.voters.insert(node);
+    return Entry{index, {1}, EntryType::kConfig, Bytes(EncodeMembers(BuildMembers(configuration, nodes)))};
+  };
+  DirectoryDamage damage;
+  damage.CollectClusterInfo(listing({1}, {{"a", {"a:1"}}, {"b", {"b:1"}}, {"c", {"c:1"}}}));
+  damage.CollectSearchedClusterInfo(listing({5}, {{"b", {"forged:2"}}, {"c", {"c:2"}}, {"d", {"d:2"}}}),
+                                    /*configured=*/{{"b", {"b:1"}}, {"c", {"c:2"}}});
+  const std::map<NodeId, Member> expected{{"a", {"a:1"}}, {"b", {"b:1"}}, {"c", {"c:2"}}, {"d", {"d:2"}}};
+  EXPECT_EQ(damage.members, expected);
+  EXPECT_EQ(damage.configuration.voters, (std::set<NodeId>{"a", "b", "c", "d"}));
 }
 
 // ---- Repair between real nodes --------------------------------------------------------------------------------------
