@@ -91,6 +91,23 @@ std::set<LogPosition> FindCopies(SimDisk& disk, SimDisk& undamaged, const wal::R
   return copies;
 }
 
+std::set<LogPosition> FindCertainCopies(SimDisk& disk, SimDisk& undamaged, const wal::RecoveredLog& log) {
+  std::set<LogPosition> copies;
+  bool follows_damage = false;
+  Index first;  // the lowest index whose predecessor this segment shows by itself
+  for (const wal::RecoveredSegment& segment : log.segments) {
+    ForEachRecord(undamaged, segment, [&](const wal::Record& record, uint64_t, uint64_t end) {
+      if (const auto* header = std::get_if<wal::SegmentHeader>(&record)) first = header->previous.index + 1;
+      const auto* entry = std::get_if<wal::EntryView>(&record);
+      if (entry == nullptr || !disk.IsIntact(segment.path, 0, end)) return;
+      if (!follows_damage || entry->index >= first) copies.insert({entry->term, entry->index});
+      first = std::min(first, entry->index + 1);
+    });
+    follows_damage |= !disk.IsIntact(segment.path);
+  }
+  return copies;
+}
+
 // Returns what the readable sectors of raft.end show. The node's code gets no read errors here, so that a mistake in
 // its handling of them cannot hide itself.
 wal::RecordedEnd ReadableEnd(SimDisk& disk, const std::string& directory) {
@@ -158,7 +175,9 @@ SurvivingData FindSurvivingData(SimDisk& disk, const std::string& directory) {
   data.base = log->contents.base;
   for (const Entry& entry : log->contents.entries) data.log.push_back(entry.position());
   const std::set<LogPosition> copies = FindCopies(disk, undamaged, *log);
+  const std::set<LogPosition> certain_copies = FindCertainCopies(disk, undamaged, *log);
   for (const LogPosition position : data.log) {
+    if (certain_copies.contains(position)) data.certain_copies.insert(position);
     if (copies.contains(position)) data.copies.insert(position);
   }
   const auto& found = found_end.newest;

@@ -29,6 +29,12 @@ struct SurvivingData {
   std::vector<LogPosition> log;
   // The entries in `log` of which the node has an intact copy. A copy must also show the term of the entry before it.
   std::set<LogPosition> copies;
+  // Those of them that the node finds without a search, because no damage precedes them in their segment.
+  std::set<LogPosition> certain_copies;
+
+  bool HasCertainCopy(LogPosition entry) const {
+    return certain_copies.contains(entry) || (runs ? snapshot : snapshot_with_state) >= entry.index;
+  }
 };
 
 SurvivingData FindSurvivingData(SimDisk& disk, const std::string& directory);

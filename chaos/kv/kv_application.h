@@ -58,6 +58,7 @@ class KvApplication : public sim::Application<KvMachine> {
   // The store's snapshots already consist of many parts.
   bool StretchesSnapshots() override { return false; }
   std::optional<std::string> LargeWrite(size_t bytes) override;
+  std::optional<std::string> WriteOfBytes(std::string_view value) override { return PutCommand("unread", value); }
   std::optional<std::string> WriteToCorrupt(std::string_view name) override { return PutCommand(name, "value"); }
   Bytes MemoryToCorrupt(const KvMachine& machine, std::string_view name) override;
 

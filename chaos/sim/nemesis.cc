@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "chaos/sim/restores.h"
+#include "raft/storage/wal/wal_record.h"
 
 namespace raftly {
 namespace {
@@ -225,6 +226,8 @@ void Nemesis::Inject(Fault fault) {
       return CutDataChannel(LeaderOrAny());
     case Fault::kCleanStop:
       return StopCleanly(LeaderOrAny());
+    case Fault::kForgedRecords:
+      return DamageForgedRecords(AnyNode());
   }
 }
 
@@ -558,6 +561,20 @@ void Nemesis::DamageAndRestart(int node, Damage damage) {
   cluster_.Crash(node, AnyCrash());
   if (!before_crash) DamageFile(node, damage);
   Restart(node, down_for);
+}
+
+void Nemesis::DamageForgedRecords(int node) {
+  const Forgery forgery = random().Chance(500) ? Forgery::kMarker : Forgery::kSharedChecksum;
+  // The bit flips in the size of the command, which makes the entry unrecognizable, or in the command.
+  const size_t flips_at = sizeof(uint32_t) + wal::kEntryBytes - (random().Chance(800) ? 1 : 0);
+  const std::string record = cluster_.ProposeForgedRecords(node, forgery);
+  if (record.empty()) return;
+  Report("a client writes a value that looks like records of the log");
+  Later(RandomFaultDuration(), [this, node, text = record.substr(0, flips_at + 1)] {
+    CrashNode(node);
+    if (cluster_.DamageText(node, Damage::kFlippedBit, text))
+      Report(absl::StrCat("on the disk of ", cluster_.id(node), ", a bit flips in the entry with that value"));
+  });
 }
 
 }  // namespace raftly

@@ -58,6 +58,7 @@ class Nemesis {
   SimDisk::Damage AnyDamage();
   void DamageFile(int node, SimDisk::Damage damage);
   void DamageAndRestart(int node, SimDisk::Damage damage);
+  void DamageForgedRecords(int node);
   bool IsSettled(const Configuration& configuration) const;
   void SetBackLater(int node, SimCluster::DirectoryCopy copy);
   void CopyDirectory(Fault fault, int node);

@@ -38,7 +38,8 @@ constexpr std::array<std::string_view, kFaultKinds> kFaultNames = {"isolate",
                                                                    "memory-flip",
                                                                    "latent-damage",
                                                                    "cut-data-channel",
-                                                                   "clean-stop"};
+                                                                   "clean-stop",
+                                                                   "forged-records"};
 
 // The share of seeds that run a simplified three-node simulation, which finds basic bugs in less CPU time (see
 // README.md).
@@ -100,6 +101,7 @@ void ChooseDiskDamage(Settings& settings, Random random) {
   if (random.Chance(600)) settings.syncs_during_crash = 1 + random.Below(4);
   // Simulated batches are small, so some runs lower the size above which a batch takes two syncs in sequence.
   if (random.Chance(400)) settings.copy_bytes = random.Below(300);
+  if (random.Chance(100)) settings.faults.push_back(Fault::kForgedRecords);
 }
 
 // With fewer than three nodes, the first damage often stops the cluster for good, and the rest of the run tests little.
@@ -108,7 +110,7 @@ void SpareSmallClusters(Settings& settings, Random random) {
   if (settings.nodes >= 3 || random.Chance(200)) return;
   settings.disks.garbled_permille = 0;
   for (const Fault fault : {Fault::kBitRot, Fault::kUnreadableSector, Fault::kTruncatedFile, Fault::kDamageEverywhere,
-                            Fault::kLatentDamage})
+                            Fault::kLatentDamage, Fault::kForgedRecords})
     std::erase(settings.faults, fault);
 }
 

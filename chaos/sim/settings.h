@@ -67,9 +67,10 @@ enum class Fault {
   kMemoryFlip,
   kLatentDamage,  // a file is damaged while the node keeps running
   kCutDataChannel,
-  kCleanStop,  // of one node, or of two together
+  kCleanStop,      // of one node, or of two together
+  kForgedRecords,  // a client writes a value that looks like log records, and that entry is damaged
 };
-inline constexpr int kFaultKinds = static_cast<int>(Fault::kCleanStop) + 1;
+inline constexpr int kFaultKinds = static_cast<int>(Fault::kForgedRecords) + 1;
 std::string ToString(Fault fault);
 
 // The moment at which a client begins an operation. The moment and the client also determine what the operation does.

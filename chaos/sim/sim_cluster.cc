@@ -14,6 +14,7 @@
 #include "raft/repair/directory_report.h"
 #include "raft/state/errors.h"
 #include "raft/storage/wal/log_end.h"
+#include "raft/storage/wal/segments.h"
 #include "raftly/advanced/check.h"
 
 namespace raftly {
@@ -292,6 +293,7 @@ void SimCluster::OnRepair(NodeRun& run, const RepairEvent& event) {
     case RepairEvent::Phase::kWaits:
       return LogTrace(absl::StrCat(id, " cannot repair its log yet: ", event.text));
     case RepairEvent::Phase::kFetched:
+      CheckForgedRecords();
       return LogTrace(absl::StrCat(id, " fetched ", event.entries, " missing entries from ", event.peer));
     case RepairEvent::Phase::kDone:
       LogTrace(absl::StrCat(id, " has repaired its log"));
@@ -641,6 +643,21 @@ bool SimCluster::DamageText(int node, SimDisk::Damage damage, const std::string&
   return found;
 }
 
+std::string SimCluster::ProposeForgedRecords(int node, Forgery forgery) {
+  if (leader() < 0 || has_request_ids(leader())) return "";
+  const absl::StatusOr<wal::RecoveredLog> log = wal::RecoverLog(disk(node), ConfigOf(node).data_dir, {});
+  if (!log.ok()) return "";
+  const NodeStatus now = status(leader());
+  const std::optional<Entry> entry = ForgeEntry(application_, forgery, {now.term, now.last_index + 1},
+                                                log->segments.back().recovery.end + wal::kMarkerRecordBytes);
+  if (!entry) return "";
+  forged_.push_back(entry->position());
+  Propose(leader(), std::string(entry->data.view()), std::chrono::seconds(1), [](const absl::StatusOr<Applied>&) {});
+  std::string record;
+  wal::AppendEntry(record, *entry);
+  return record;
+}
+
 bool SimCluster::FlipMemoryBit(int node, const std::string& name) {
   if (!up(node)) return false;
   NodeRun& run = *machines_[node]->run;
@@ -660,7 +677,31 @@ bool SimCluster::HasLatentDamage(int node) {
 // Ends the run, without a violation, if the node is about to read damage that no recovery could notice.
 void SimCluster::CheckFaultModel(int node) {
   if (!machines_[node]->damaged || !FindSurvivingData(disk(node), ConfigOf(node).data_dir).loss_is_invisible) return;
-  outside_fault_model_ = id(node) + " has lost both the newest record of its log's end and the batch that it covers";
+  LeaveFaultModel(id(node) + " has lost both the newest record of its log's end and the batch that it covers");
+}
+
+// Ends the run, without a violation, if an entry with forged records is damaged and no member has a certain copy.
+void SimCluster::CheckForgedRecords() {
+  if (forged_.empty()) return;
+  std::vector<SurvivingData> data;
+  for (int node = 0; node < size(); ++node) {
+    data.push_back(FindSurvivingData(disk(node), ConfigOf(node).data_dir));
+    data.back().runs = up(node) && !status(node).repairing;
+  }
+  for (int node = 0; node < size(); ++node) {
+    for (const LogPosition forged : forged_) {
+      const SurvivingData& own = data[node];
+      bool is_safe =
+          own.snapshot >= forged.index || own.copies.contains(forged) || !std::ranges::count(own.log, forged);
+      for (int peer = 0; peer < size(); ++peer) is_safe |= IsMember(peer) && data[peer].HasCertainCopy(forged);
+      if (!is_safe)
+        return LeaveFaultModel(id(node) + " has a damaged entry with forged records, and no peer has a copy");
+    }
+  }
+}
+
+void SimCluster::LeaveFaultModel(std::string why) {
+  outside_fault_model_ = std::move(why);
   LogTrace("the run leaves the fault model: " + outside_fault_model_);
   scheduler_.Stop();
 }
@@ -669,14 +710,24 @@ void SimCluster::CheckFaultModel(int node) {
 bool SimCluster::CanBeRepaired(int node) {
   const std::vector<NodeId> initial_members = ConfigOf(node).core.peers;
   std::vector<SurvivingData> peers;
+  bool waits_for_removed_node = false;
   for (int peer = 0; peer < size(); ++peer) {
-    const bool is_known = std::count(initial_members.begin(), initial_members.end(), id(peer)) > 0 ||
-                          (up(node) && status(node).members->nodes.contains(id(peer)));
-    if (peer == node || !is_known || !IsMember(peer) || !is_deployed(peer)) continue;
+    const bool is_in_log = up(node) && status(node).members->nodes.contains(id(peer));
+    const bool is_known = is_in_log || std::count(initial_members.begin(), initial_members.end(), id(peer)) > 0;
+    if (peer == node || !is_known) continue;
+    if (!IsMember(peer) || !is_deployed(peer)) {
+      waits_for_removed_node |= is_in_log;
+      continue;
+    }
     peers.push_back(FindSurvivingData(disk(peer), ConfigOf(peer).data_dir));
     peers.back().runs = up(peer) && !status(peer).repairing;
   }
-  const SurvivingData own = FindSurvivingData(disk(node), ConfigOf(node).data_dir);
+  SurvivingData own = FindSurvivingData(disk(node), ConfigOf(node).data_dir);
+  if (waits_for_removed_node) {
+    // Searched entries count only when all members in the log have answered.
+    own.copies = own.certain_copies;
+    for (SurvivingData& peer : peers) peer.copies = peer.certain_copies;
+  }
   return HasEnoughCopies(own, peers);
 }
 

@@ -27,6 +27,7 @@
 #include "chaos/env/sim_disk.h"
 #include "chaos/env/sim_scheduler.h"
 #include "chaos/sim/disk_damage.h"
+#include "chaos/sim/forged_records.h"
 #include "chaos/sim/settings.h"
 #include "chaos/sim/sim_links.h"
 #include "chaos/sim/sim_observer.h"
@@ -174,6 +175,9 @@ class SimCluster {
   // Damages each file of the node whose durable contents include `text`, at the end of the last occurrence, but spares
   // raft.end. Returns false if there is no such file. `text` must not be empty.
   bool DamageText(int node, SimDisk::Damage damage, const std::string& text);
+  // Asks the leader to append an entry with forged records that fit the log of `node`. Returns the record of that
+  // entry, or "" if there is none. If another write comes first, the forged records do not fit.
+  std::string ProposeForgedRecords(int node, Forgery forgery);
   // Counts the nodes that cannot vote because their files were damaged or lost.
   int CountNodesWithoutVote() const;
   // Whether damaged and lost data leave too few voters that can repair themselves. The cluster may then stop.
@@ -286,6 +290,8 @@ class SimCluster {
   void StartJoiner(NodeRun& run);
   bool CanBeRepaired(int node);
   void CheckFaultModel(int node);
+  void CheckForgedRecords();
+  void LeaveFaultModel(std::string why);
   void CheckGivingUp(int node, const absl::Status& why);
   void CheckGivingUpVote(int node);
   std::unique_ptr<NodeRun> StartRun(int node);
@@ -320,6 +326,7 @@ class SimCluster {
   CallFaults call_faults_;
   std::string cluster_id_;  // the first cluster id that any node reported; all nodes must report the same
   std::string outside_fault_model_;
+  std::vector<LogPosition> forged_;         // the entries that contain forged records
   std::deque<std::string> recent_queries_;  // of the clients' reads, without duplicates
   uint64_t runs_ = 0;
   uint64_t repaired_ = 0;

@@ -79,11 +79,16 @@ class DiskFaults : public ::testing::Test {
 
   std::string Directory(int node) const { return "data/" + cluster_->id(node); }
   bool CorruptText(int node, const std::string& text) { return cluster_->DamageText(node, Damage::kFlippedBit, text); }
-  bool CorruptEntry(int node, Index index) {
+  bool CorruptEntry(int node, Index index) { return CorruptText(node, RecordAt(node, index)); }
+  // Damages the size of an entry, so that only a search can find the records after it.
+  bool CorruptHeader(int node, const std::string& record) {
+    return CorruptText(node, record.substr(0, sizeof(uint32_t) + wal::kEntryBytes));
+  }
+  std::string RecordAt(int node, Index index) {
     const wal::WalContents log = wal::RecoverLog(cluster_->disk(node), Directory(node), {}).value().contents;
     std::string record;
     wal::AppendEntry(record, log.entries.at(index - log.base.index - 1));
-    return CorruptText(node, record);
+    return record;
   }
   // Two nodes acknowledge 20 writes that the third one misses, and then both lose power.
   // The writes take the way of large ones, of which raft.end has no copy.
@@ -349,6 +354,118 @@ TEST_F(DiskFaults, NodesThatAreAllDamagedInSeveralPlacesRepairEachOther) {
   ExpectAllRecover();
 }
 
+TEST_F(DiskFaults, NodesThatAllNeedSearchedEntriesRepairEachOther) {
+  Start();
+  PutKeys(20);
+  for (int node = 0; node < 3; ++node) Stop(node);
+  const Index last = safety_checker_.highest_commit();
+  for (int node = 0; node < 3; ++node) {
+    const std::string early = RecordAt(node, last - 15 + node), late = RecordAt(node, last - 2 - 3 * node);
+    ASSERT_TRUE(CorruptHeader(node, early) && CorruptHeader(node, late));
+  }
+  ExpectAllRecover();
+}
+
+TEST_F(DiskFaults, ARepairDoesNotWaitForAPeerThatHasLostItsDirectoryAndWaitsToJoin) {
+  Start();
+  PutKeys(5);
+  Stop(follower_);
+  const std::string record = RecordAt(leader_, safety_checker_.highest_commit() - 2);
+  PutKeys(3);
+  Stop(other_);
+  Stop(leader_);
+  ASSERT_TRUE(CorruptHeader(leader_, record));
+  cluster_->LoseDirectory(other_);
+  cluster_->Join(other_);
+  cluster_->Start(follower_);
+  cluster_->Start(leader_);
+  EXPECT_TRUE(Put(0));
+}
+
+// The safety checker fails these tests if any node takes the entry inside the value for a real one.
+class ForgedRecords : public DiskFaults, public ::testing::WithParamInterface<Forgery> {
+ protected:
+  void SetUp() override { Start(); }
+  void TearDown() override {
+    EXPECT_EQ(cluster_->outside_fault_model(), "");
+    DiskFaults::TearDown();
+  }
+
+  // Returns the record of the entry that contains the forged ones.
+  std::string WriteForgedRecordsFor(int node) {
+    PutKeys(2);
+    std::string record = cluster_->ProposeForgedRecords(node, GetParam());
+    RunFor(500ms);
+    return record;
+  }
+  void ExpectToWait(int node) {
+    RunFor(100s);
+    EXPECT_TRUE(cluster_->up(node) && cluster_->status(node).repairing);
+  }
+};
+
+TEST_P(ForgedRecords, AreReplacedByThePeersEntry) {
+  const std::string record = WriteForgedRecordsFor(follower_);
+  PutKeys(2);
+  Stop(follower_);
+  ASSERT_TRUE(CorruptHeader(follower_, record));
+  ExpectAllRecover();
+}
+
+TEST_P(ForgedRecords, AbsentPeerDoesNotBlockTheRepairIfAnotherOneHasTheEntries) {
+  const std::string record = WriteForgedRecordsFor(follower_);
+  PutKeys(2);
+  Stop(other_);
+  Stop(follower_);
+  ASSERT_TRUE(CorruptHeader(follower_, record));
+  cluster_->Start(follower_);
+  RunFor(5s);
+  EXPECT_TRUE(Put(0));
+}
+
+TEST_P(ForgedRecords, RepairWaitsForTheAbsentPeerThatHasTheOnlyCopy) {
+  Stop(other_);
+  const std::string record = WriteForgedRecordsFor(follower_);
+  PutKeys(2);
+  Stop(follower_);
+  Stop(leader_);
+  ASSERT_TRUE(CorruptHeader(follower_, record));
+  cluster_->Start(other_);
+  cluster_->Start(follower_);
+  ExpectToWait(follower_);
+  ExpectAllRecover();
+}
+
+TEST_P(ForgedRecords, OfADamagedPeerDoNotCountWhileAnotherPeerIsAbsent) {
+  const std::string record = WriteForgedRecordsFor(follower_);
+  PutKeys(2);
+  for (int node = 0; node < 3; ++node) Stop(node);
+  ASSERT_TRUE(CorruptHeader(follower_, record));
+  ASSERT_TRUE(CorruptText(other_, record.substr(0, 30)));
+  cluster_->Start(other_);
+  cluster_->Start(follower_);
+  ExpectToWait(other_);
+  ExpectAllRecover();
+}
+
+TEST_P(ForgedRecords, DoNotCountAlongWithLaterEntriesThatNoPeerHas) {
+  const std::string record = WriteForgedRecordsFor(leader_);
+  Stop(follower_);
+  Stop(other_);
+  for (int i = 0; i < 5; ++i) cluster_->Propose(leader_, PutCommand("tail", "v"), 1s, [](const auto&) {});
+  RunFor(1s);
+  Stop(leader_);
+  const Index last = wal::RecoverLog(cluster_->disk(leader_), Directory(leader_), {}).value().contents.last().index;
+  ASSERT_TRUE(CorruptHeader(leader_, record));
+  for (const int node : {follower_, other_, leader_}) cluster_->Start(node);
+  ASSERT_TRUE(RunUntil([&] { return !cluster_->status(leader_).repairing; }));
+  EXPECT_EQ(cluster_->status(leader_).last_index, last);
+  EXPECT_TRUE(Put(0));
+  ExpectAllRecover();
+}
+
+INSTANTIATE_TEST_SUITE_P(DiskFaults, ForgedRecords, ::testing::Values(Forgery::kMarker, Forgery::kSharedChecksum));
+
 TEST_F(DiskFaults, ANodeUnderRepairSendsItsSnapshot) {
   Start();
   PutKeys(5);
@@ -515,8 +632,9 @@ TEST(DiskFaultsAtRandom, KeepTheClusterSafeAndLive) {
   for (uint64_t seed = first; seed < first + 10; ++seed) {
     Settings settings = SettingsOf(seed, MembershipChangeMode::kDisabled, BandwidthMode::kUnlimited);
     settings.nodes = 3;
-    settings.faults = {Fault::kUnreadableSector, Fault::kTruncatedFile, Fault::kDamageEverywhere, Fault::kBitRot,
-                       Fault::kDiskFull,         Fault::kIsolateLeader, Fault::kCrashAtEvent};
+    settings.faults = {Fault::kUnreadableSector, Fault::kTruncatedFile, Fault::kDamageEverywhere,
+                       Fault::kBitRot,           Fault::kDiskFull,      Fault::kIsolateLeader,
+                       Fault::kCrashAtEvent,     Fault::kForgedRecords};
     settings.disks.garbled_permille = 200;
     settings.syncs_during_crash = 2;
     settings.fault_interval = settings.fault_duration = 400ms;

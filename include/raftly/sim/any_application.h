@@ -74,6 +74,7 @@ class ErasedApplication final : public AnyApplication {
   }
   bool StretchesSnapshots() override { return typed_->StretchesSnapshots(); }
   std::optional<std::string> LargeWrite(size_t bytes) override { return typed_->LargeWrite(bytes); }
+  std::optional<std::string> WriteOfBytes(std::string_view value) override { return typed_->WriteOfBytes(value); }
   std::optional<std::string> WriteToCorrupt(std::string_view name) override { return typed_->WriteToCorrupt(name); }
   Bytes MemoryToCorrupt(const RawStateMachine& machine, std::string_view name) override {
     return typed_->MemoryToCorrupt(Cast(machine), name);

@@ -175,6 +175,9 @@ class Application {
 
   // Returns a command of about `bytes` bytes, which keeps slow links busy.
   virtual std::optional<std::string> LargeWrite(size_t /*bytes*/) { return std::nullopt; }
+  // Returns a command that ends with the bytes of `value`. The simulator hides log records in them, and damages the
+  // entry around them.
+  virtual std::optional<std::string> WriteOfBytes(std::string_view /*value*/) { return std::nullopt; }
   // Returns a command that stores some value under `name`. The simulator later flips a bit of that value in the memory
   // of one node, and StateExporter::Verify must notice the damage.
   virtual std::optional<std::string> WriteToCorrupt(std::string_view /*name*/) { return std::nullopt; }
