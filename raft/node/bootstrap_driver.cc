@@ -24,7 +24,7 @@ void BootstrapDriver::RestartWait() {
 }
 
 void BootstrapDriver::Step() {
-  // A vote that is suspended by now stays so until the cluster admits this node (UpdateVotingRight).
+  // A vote that is suspended by now stays so until the cluster admits this node (MemberKeeper::UpdateVotingRight).
   if (rule_ && core().log().last().index) rule_.reset();
   if (!IsBootstrapping()) return;
   if (rule_->MayBootstrap(Now()) != core().may_bootstrap())

@@ -3,6 +3,7 @@
 //
 //   job              owns
 //   BootstrapDriver  whether an empty node may help to bootstrap a cluster
+//   MemberKeeper     the members and the identity file: joins, membership changes and the right to vote
 #pragma once
 
 #include <cstddef>
@@ -15,7 +16,7 @@
 #include "absl/functional/any_invocable.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "raft/membership/membership_driver.h"
+#include "raft/env/executor.h"
 #include "raft/node/raft_node.h"
 #include "raft/state/pending.h"
 #include "raft/state/snapshot_stream.h"
@@ -42,7 +43,6 @@ class NodeLoop {
     Effect effect;
     Time deadline;
     ProposalCompletion done;
-    EntryType type = EntryType::kNormal;
     uint32_t features = 0;
   };
   struct ReadRequest {
@@ -71,9 +71,10 @@ class NodeLoop {
     std::vector<RequestId> ids;
     absl::StatusOr<Reply> reply;
   };
-  using Item =
-      std::variant<Input, PeerRequest, PeerReply, ProposeRequest, ReadRequest, TransferLeadershipRequest,
-                   LogTailRequest, TakeSnapshotRequest, StreamSnapshotRequest, MembershipChangeRequest, ForwardedReply>;
+  // A Task continues the work of a job, in order with the other items. It needs no KeepAlive(), because the node owns
+  // the inbox. If the node halts first, the task is destroyed without running.
+  using Item = std::variant<Input, Task, PeerRequest, PeerReply, ProposeRequest, ReadRequest, TransferLeadershipRequest,
+                            LogTailRequest, TakeSnapshotRequest, StreamSnapshotRequest, ForwardedReply>;
 
   virtual ~NodeLoop() = default;
 
