@@ -2,7 +2,7 @@
 // runs the BootstrapRule, and tells the core whether it may campaign and vote. Once the node has a cluster, it vetoes
 // the bootstrap of other nodes. If the node turns out to have bootstrapped a second cluster, it refuses clients.
 //
-// This class sends nothing. The node asks the peers when it checks their addresses, and reports here what they say.
+// This class sends nothing. PeerGate asks the peers when it checks their addresses, and reports here what they say.
 //
 // Used on the node's loop, unless a comment says otherwise.
 #pragma once

@@ -2,6 +2,7 @@
 // passes each of them its inputs. A job has no other way to call back.
 //
 //   job              owns
+//   PeerGate         who may talk to this node: identities, clones and addresses
 //   BootstrapDriver  whether an empty node may help to bootstrap a cluster
 //   MemberKeeper     the members and the identity file: joins, membership changes and the right to vote
 #pragma once
