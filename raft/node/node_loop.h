@@ -2,6 +2,7 @@
 // passes each of them its inputs. A job has no other way to call back.
 //
 //   job              owns
+//   Proposer         a client's command until it reaches the leader's log: limits, overload and forwarding
 //   PeerGate         who may talk to this node: identities, clones and addresses
 //   BootstrapDriver  whether an empty node may help to bootstrap a cluster
 //   MemberKeeper     the members and the identity file: joins, membership changes and the right to vote
@@ -12,7 +13,6 @@
 #include <memory>
 #include <utility>
 #include <variant>
-#include <vector>
 
 #include "absl/functional/any_invocable.h"
 #include "absl/status/status.h"
@@ -65,17 +65,10 @@ class NodeLoop {
   struct StreamSnapshotRequest {
     SnapshotStream::OnOpened done;
   };
-  // The result of forwarding clients' commands to the leader: either the leader's reply or an RPC error.
-  struct ForwardedReply {
-    NodeId leader;
-    Term term;  // this node's term when it forwarded the commands
-    std::vector<RequestId> ids;
-    absl::StatusOr<Reply> reply;
-  };
   // A Task continues the work of a job, in order with the other items. It needs no KeepAlive(), because the node owns
   // the inbox. If the node halts first, the task is destroyed without running.
   using Item = std::variant<Input, Task, PeerRequest, PeerReply, ProposeRequest, ReadRequest, TransferLeadershipRequest,
-                            LogTailRequest, TakeSnapshotRequest, StreamSnapshotRequest, ForwardedReply>;
+                            LogTailRequest, TakeSnapshotRequest, StreamSnapshotRequest>;
 
   virtual ~NodeLoop() = default;
 
