@@ -6,6 +6,7 @@
 //   PeerGate         who may talk to this node: identities, clones and addresses
 //   BootstrapDriver  whether an empty node may help to bootstrap a cluster
 //   MemberKeeper     the members and the identity file: joins, membership changes and the right to vote
+//   RepairResponder  the entries and snapshots that a peer fetches for its repair
 #pragma once
 
 #include <cstddef>
