@@ -89,10 +89,11 @@ for group in "$@"; do
       ;;
     arm64) tools+=(aarch64-linux-gnu-g++ qemu-aarch64) packages+=(g++-aarch64-linux-gnu qemu-user python3) ;;
     ci) tools+=(git make zsh) packages+=(git make zsh) ;;
-    web)
+    web | node)
       tools+=(node npm) packages+=(ca-certificates)
       # Install Node, Chromium and nginx only if they are missing. Debian's packages may conflict with other installations.
       command -v node >/dev/null && command -v npm >/dev/null || packages+=(nodejs npm)
+      [[ $group == web ]] || continue
       command -v chromium chromium-browser google-chrome >/dev/null || packages+=(chromium)
       command -v nginx /usr/sbin/nginx >/dev/null || packages+=(nginx)
       ;;
@@ -103,6 +104,7 @@ for group in "$@"; do
       packages+=(cmake ninja-build clang-19 lld-19 wasi-libc libc++-19-dev-wasm32 libc++abi-19-dev-wasm32
                  libclang-rt-19-dev-wasm32 nlohmann-json3-dev zopfli dpkg-dev debian-archive-keyring) ;;
     python) tools+=(python3) packages+=(ca-certificates python3 python3-venv) ;;
+    go) tools+=(go) packages+=(ca-certificates); command -v go >/dev/null || packages+=(golang-go) ;;
     format) tools+=(clang-format-14) packages+=(clang-format-14) ;;
     fuzz) tools+=(clang++-14) packages+=(clang-14 libclang-rt-14-dev) ;;
     tla) tools+=(java mvn python3) packages+=(ca-certificates openjdk-17-jre-headless maven python3) ;;

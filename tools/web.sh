@@ -3,6 +3,7 @@
 #
 #   web.sh build          builds web/dist from web/src; web/dist is committed
 #   web.sh check          checks types, format, fast unit tests, and that web/dist is up to date
+#   web.sh install        installs the packages of package-lock.json; the other commands do this themselves
 #   web.sh format         formats the sources
 #   web.sh test           installs Node and Chromium, builds the server, and runs unit and e2e
 #   web.sh unit           component and reducer tests (Vitest)
@@ -86,6 +87,7 @@ case ${1:-} in
     fi
     echo 'web/dist is up to date'
     ;;
+  install) needs_node ;;
   format)
     needs_node
     npx --no-install prettier --log-level warn --write .
@@ -135,7 +137,7 @@ case ${1:-} in
     [[ -n ${2:-} ]] || xvfb-run --auto-servernum --server-args '-screen 0 1920x2000x24' ../tools/terminals_picture.sh
     ;;
   *)
-    echo 'usage: web.sh build|check|format|test|unit|e2e|engine|site|screenshots' >&2
+    echo 'usage: web.sh build|check|install|format|test|unit|e2e|engine|site|screenshots' >&2
     exit 2
     ;;
 esac
