@@ -126,7 +126,7 @@ absl::StatusOr<DirectoryContents> Startup::AssessDamage(const absl::Status& what
     damage.CollectClusterInfo(Entry{index, term, EntryType::kConfig, Bytes(header->configuration)});
   }
   for (const LogFragment& fragment : log.searched()) {
-    for (const Entry& entry : fragment.entries) damage.CollectSearchedClusterInfo(entry, config_.first_members);
+    for (const Entry& entry : fragment.entries) damage.CollectSearchedClusterInfo(entry);
   }
   if (log.may_have_forgotten()) {
     // This node may have lost votes or entries, so it must not vote until a membership change admits it again. The

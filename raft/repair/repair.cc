@@ -52,23 +52,17 @@ void DirectoryDamage::CollectClusterInfo(const Entry& entry) {
   if (!decoded) return;
   members = std::move(decoded->nodes);
   configuration = std::move(decoded->configuration);
+  admission_keys = std::move(decoded->admission_keys);
   members_index = entry.index;
 }
 
-void DirectoryDamage::CollectSearchedClusterInfo(const Entry& entry, const std::map<NodeId, Member>& configured) {
-  if (cluster_id.empty()) cluster_id = DecodeClusterId(entry).value_or("");
-  if (entry.type != EntryType::kConfig || entry.index <= members_index) return;
-  const std::optional<Members> decoded = DecodeMembers(entry.data.view());
-  if (!decoded) return;
-  for (const auto& [node, member] : decoded->nodes) {
-    std::string& address = members[node].peer_address;
-    const auto in_settings = configured.find(node);
-    if (address.empty() || (in_settings != configured.end() && in_settings->second.peer_address == member.peer_address))
-      address = member.peer_address;
-    if (decoded->configuration.voters.contains(node)) configuration.voters.insert(node);
-    configuration.learners.insert(node);
-  }
-  std::erase_if(configuration.learners, [this](const NodeId& node) { return configuration.voters.contains(node); });
+void DirectoryDamage::CollectSearchedClusterInfo(const Entry& entry) {
+  const std::optional<Members> listed =
+      entry.type == EntryType::kConfig ? DecodeMembers(entry.data.view()) : std::nullopt;
+  const bool has_key =
+      listed && std::ranges::find_first_of(listed->admission_keys, admission_keys) != listed->admission_keys.end();
+  // The first cluster id and the first list of members precede every command.
+  if (!listed || has_key || admission_keys.empty()) CollectClusterInfo(entry);
 }
 
 RepairEvent DirectoryDamage::Describe() const {
@@ -93,7 +87,7 @@ void Repair::Begin(DirectoryDamage damage) {
   BeginRound();
 }
 
-// The startup settings may name removed nodes, so they count only if no intact data lists the members.
+// The startup settings may name removed nodes, so they count only if no data lists the members.
 bool Repair::IsMember(const NodeId& node) const {
   return damage_.members.contains(node) || (!damage_.members_index && std::ranges::count(config_.peers, node) > 0);
 }

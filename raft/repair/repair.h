@@ -49,9 +49,9 @@ struct DirectoryDamage {
   void CollectClusterInfo(const Entries& entries) {
     for (const Entry& entry : entries) CollectClusterInfo(entry);
   }
-  // The same for a searched entry, which a client may have forged. So it can add members but remove none, and it can
-  // change an address only to the one in `configured`. Call this after CollectClusterInfo.
-  void CollectSearchedClusterInfo(const Entry& entry, const std::map<NodeId, Member>& configured);
+  // The same for a searched entry, which a client may have forged. So its members count only if it has one of the
+  // secret admission keys that are known so far. Call this after CollectClusterInfo, and in the order of the log.
+  void CollectSearchedClusterInfo(const Entry& entry);
   size_t CountOtherMembers(const NodeId& self) const { return members.size() - members.count(self); }
   // Returns the event that announces the repair.
   RepairEvent Describe() const;
@@ -62,9 +62,10 @@ struct DirectoryDamage {
   std::unique_ptr<LogRepair> log;
   std::map<NodeId, Member> members;  // the cluster members found in the log or a snapshot, if any
   Configuration configuration = {};  // which of `members` are voters and learners
-  Index members_index;               // index of the newest intact entry or snapshot that lists members
-  std::string cluster_id;            // as found in the log or a snapshot; empty if none was found
-  Snapshots::Info snapshot = {};     // peers may fetch it, and the entries in `log`, to repair their own data
+  std::vector<std::string> admission_keys = {};
+  Index members_index;            // index of the entry or snapshot that contains `members`
+  std::string cluster_id;         // as found in the log or a snapshot; empty if none was found
+  Snapshots::Info snapshot = {};  // peers may fetch it, and the entries in `log`, to repair their own data
 };
 
 class Repair : public std::enable_shared_from_this<Repair> {

@@ -520,19 +520,20 @@ TEST_F(SingleNodeWithSearchedEntries, UsesThemIfTheDamageHasHitNoEntry) {
 
 TEST_F(SingleNodeWithSearchedEntries, DoesNotStartIfAnEntryIsLost) { EXPECT_TRUE(absl::IsDataLoss(Start())); }
 
-TEST(MembersOfCorruptDirectory, SearchedEntryAddsMembersButRemovesAndRedirectsNone) {
-  const auto listing = [](Index index, const std::map<NodeId, Member>& nodes) {
-    Configuration configuration;
-    for (const auto& [node, member] : nodes) configuration.voters.insert(node);
-    return Entry{index, {1}, EntryType::kConfig, Bytes(EncodeMembers(BuildMembers(configuration, nodes)))};
+TEST(MembersOfCorruptDirectory, SearchedEntryCountsOnlyWithAKnownAdmissionKey) {
+  const auto listing = [](Index index, const NodeId& node, std::vector<std::string> keys) {
+    Members members = BuildMembers({.voters = {node}}, {{node, {node + ":1"}}});
+    members.admission_keys = std::move(keys);
+    return Entry{index, {1}, EntryType::kConfig, Bytes(EncodeMembers(members))};
   };
+  const std::string first = UniqueId(1, 1), second = UniqueId(2, 2);
   DirectoryDamage damage;
-  damage.CollectClusterInfo(listing({1}, {{"a", {"a:1"}}, {"b", {"b:1"}}, {"c", {"c:1"}}}));
-  damage.CollectSearchedClusterInfo(listing({5}, {{"b", {"forged:2"}}, {"c", {"c:2"}}, {"d", {"d:2"}}}),
-                                    /*configured=*/{{"b", {"b:1"}}, {"c", {"c:2"}}});
-  const std::map<NodeId, Member> expected{{"a", {"a:1"}}, {"b", {"b:1"}}, {"c", {"c:2"}}, {"d", {"d:2"}}};
-  EXPECT_EQ(damage.members, expected);
-  EXPECT_EQ(damage.configuration.voters, (std::set<NodeId>{"a", "b", "c", "d"}));
+  damage.CollectClusterInfo(listing({1}, "a", {first}));
+  damage.CollectSearchedClusterInfo(listing({8}, "forged", {}));
+  damage.CollectSearchedClusterInfo(listing({9}, "forged", {second}));
+  EXPECT_EQ(damage.members, (std::map<NodeId, Member>{{"a", {"a:1"}}}));
+  damage.CollectSearchedClusterInfo(listing({5}, "b", {first, second}));
+  EXPECT_EQ(damage.members, (std::map<NodeId, Member>{{"b", {"b:1"}}})) << "the repair waits for no removed member";
 }
 
 // ---- Repair between real nodes --------------------------------------------------------------------------------------
