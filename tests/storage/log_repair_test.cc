@@ -528,6 +528,15 @@ TEST_F(ForgedMarker, InARecognizableEntryIsSkippedWithoutASearch) {
   EXPECT_TRUE(repair->searched().empty());
 }
 
+TEST_F(ForgedMarker, InAnIntactEntryBehindDamageDoesNotMisleadTheSearch) {
+  WriteWith(Record(E(2, 2, "inner")), WithoutCopies());
+  const uint64_t size = wal::kMarkerRecordBytes;
+  files_.Put(kLog, files_.Contents(kLog).replace(begin_ - size, size, size, '\0'));
+  const auto repair = Repair();
+  while (!repair->complete()) ASSERT_TRUE(repair->UseSearchedEntries(/*peers_lack_from=*/{}));
+  ExpectLogAfter(*repair);
+}
+
 TEST_F(ForgedMarker, NoRecordAfterItCountsOrPreventsTheRepair) {
   std::string owner;
   wal::AppendOwner(owner, {"other", "no incarnation"});

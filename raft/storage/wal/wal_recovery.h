@@ -20,8 +20,8 @@ namespace raftly::wal {
 // How recovery reacts to corruption in the log.
 enum class OnCorruption {
   kFail,  // It returns an error.
-  // It notes the location for a repair (log_repair.h), and continues at the next offset where a record is certain to
-  // begin. So it never mistakes bytes inside a command for a record.
+  // It notes the location for a repair (log_repair.h), and continues at the next offset where a record must begin:
+  // after a record whose two sizes still agree, or at an offset that does not come from the damaged file.
   kCollect,
   // The same, but it continues at the next bytes that look like a record. They may be part of a command.
   kSearch,
