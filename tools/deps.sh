@@ -119,7 +119,7 @@ done
 sudo=
 ((EUID == 0)) || sudo='sudo '
 case $manager in
-  apt-get) install="${sudo}apt-get update && ${sudo}apt-get install -y --no-install-recommends" ;;
+  apt-get) install="${sudo}apt-get update && ${sudo}apt-get install -y --no-remove --no-install-recommends" ;;
   pacman) install="${sudo}pacman -S --needed" ;;
   brew) install='brew install' packages=("${formulae[@]}") ;;
   conda) install='conda env update -f environment.yml' packages=() ;;
@@ -190,4 +190,5 @@ apt_get check || fail 'apt reports broken packages, so nothing was installed.'
 if [[ " $* " == *' build '* ]] && ! apt-get satisfy --simulate 'cmake (>= 3.25)' 'g++ (>= 4:12)' >/dev/null; then
   fail 'apt cannot provide CMake 3.25 and g++ 12 or newer, so nothing was installed.'
 fi
-apt_get install -y --no-install-recommends "${missing[@]}" || fail 'apt could not install the packages.'
+# With -y alone, apt would also agree to remove the packages that conflict with ours.
+apt_get install -y --no-remove --no-install-recommends "${missing[@]}" || fail 'apt could not install the packages.'

@@ -21,7 +21,7 @@ cd "$(dirname "$0")/../web"
 
 needs_node() {
   if ! command -v node >/dev/null || ! command -v npm >/dev/null; then
-    echo 'web.sh: node and npm are required: apt-get install -y --no-install-recommends nodejs npm' >&2
+    echo 'web.sh: node and npm are required: apt-get install -y --no-remove --no-install-recommends nodejs npm' >&2
     exit 1
   fi
   # npm ci is slow, so run it only if the lock file has changed since the last installation.
@@ -43,7 +43,7 @@ find_chromium() {
 # Ends the script successfully if Chromium is not installed, because the dashboard's browser tests are optional.
 needs_browser() {
   if ! find_chromium; then
-    echo "web.sh $1: skipped, Chromium is not installed (apt-get install -y --no-install-recommends chromium)"
+    echo "web.sh $1: skipped, Chromium is not installed (apt-get install -y --no-remove --no-install-recommends chromium)"
     exit 0
   fi
   if [[ ! -x ${RAFTLY_SERVER:-../build/release/bin/raftly-server} ]]; then

@@ -94,6 +94,11 @@ class DependenciesTest(FakeSystemTest):
             self.assertNotIn("apt-get -q install", result.stdout)
             self.assertIn(WITHOUT_ROOT, result.stderr)
 
+    def test_apt_may_remove_no_package(self):
+        self.add_apt(failing="nothing")
+        for command in ("deps.sh build", "deps.sh --print build"):
+            self.assertRegex(self.call(command).stdout, "apt-get (-q )?install .*--no-remove")
+
     def test_each_lock_of_apt_is_waited_for_with_one_message(self):
         self.add_apt(failing="nothing")
         (self.root / "bin/sleep").unlink()
