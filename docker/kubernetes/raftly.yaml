@@ -31,6 +31,22 @@ spec:
   ports:
     - { name: http, port: 80, targetPort: http }
 ---
+# Only the nodes may use the port for peers, and only the pods of this namespace the port for clients. To admit others,
+# such as Prometheus or an ingress controller, add a second policy.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: raftly
+  labels: { app.kubernetes.io/name: raftly }
+spec:
+  podSelector: { matchLabels: { app.kubernetes.io/name: raftly } }
+  policyTypes: [Ingress]
+  ingress:
+    - from: [{ podSelector: { matchLabels: { app.kubernetes.io/name: raftly } } }]
+      ports: [{ port: 7001 }]
+    - from: [{ podSelector: {} }]
+      ports: [{ port: 8001 }]
+---
 # Drains and upgrades may stop only one node at a time, so that a majority keeps running.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -150,6 +166,8 @@ spec:
             - { name: DATA, value: /data }
             - { name: KUBERNETES, value: "https://kubernetes.default.svc" }
             - { name: ACCOUNT, value: /var/run/secrets/kubernetes.io/serviceaccount }
+            # Clients may not inject network faults.
+            - { name: RAFTLY_CHAOS, value: "false" }
             # Additional flags for raftly-server. The overlay in secure/ sets the TLS and token flags here. It also sets
             # TOKEN and CA, the paths of the access token and the CA certificates that pod.sh uses.
             - { name: FLAGS, value: "" }

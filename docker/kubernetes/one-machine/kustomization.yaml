@@ -15,3 +15,9 @@ patches:
       - op: replace
         path: /spec/volumeClaimTemplates/0/spec/accessModes
         value: [ReadWriteOnce]
+  # Let the dashboard inject network faults.
+  - patch: |
+      apiVersion: apps/v1
+      kind: StatefulSet
+      metadata: { name: raftly }
+      spec: { template: { spec: { containers: [{ name: raftly, env: [{ name: RAFTLY_CHAOS, value: "true" }] }] } } }
