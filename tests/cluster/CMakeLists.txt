@@ -11,6 +11,7 @@ raftly_python_test(advice_test.py SLOW)
 raftly_python_test(client_commands_test.py SLOW)
 raftly_python_test(life_test.py SLOW)
 raftly_python_test(foreign_response_test.py)
+raftly_python_test(settings_test.py)
 raftly_test(cluster_start_test SOURCES make_cluster_test.cc programs_test.cc terminal_test.cc LIBS test_cluster)
 add_dependencies(cluster_start_test raftly-server raftly-client raftly-lab raftly-sim raftly-scenarios raftly-load)
 raftly_test(cluster_recovery_test SOURCES recovery/backup_test.cc recovery/data_directory_test.cc recovery/identity_test.cc recovery/lost_directory_test.cc recovery/remedy_test.cc

@@ -136,6 +136,9 @@ absl::StatusOr<uint64_t> PositiveParameter(const HttpRequest& request, const cha
 }
 
 absl::StatusOr<Command> ParseRawPut(const HttpRequest& request) {
+  // A client that means the empty value says so with a length of 0. "curl -X PUT" without data sends no length.
+  if (request.body.empty() && request.header("Content-Length").empty() && request.header("Transfer-Encoding").empty())
+    return absl::FailedPreconditionError("the request has no body; to store an empty value, send Content-Length: 0");
   const auto lease = PositiveParameter(request, "lease");
   if (!lease.ok()) return lease.status();
   const auto ttl_ms = PositiveParameter(request, "ttl_ms");
@@ -315,6 +318,7 @@ absl::StatusOr<KvRequest> ParseKvRequest(const HttpRequest& request) {
 
 HttpResponse ToHttpResponse(const absl::Status& error) {
   if (absl::IsNotFound(error)) return ErrorResponse(404, std::string(error.message()));
+  if (absl::IsFailedPrecondition(error)) return ErrorResponse(411, std::string(error.message()));
   return absl::IsOutOfRange(error) ? ErrorResponse(413, std::string(error.message())) : BadRequest(error);
 }
 

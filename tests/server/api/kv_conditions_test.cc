@@ -235,7 +235,8 @@ TEST_F(KvConditions, BareValuesComeBackExactlyAndCannotRunAsPages) {
                 {"<script>alert(1)</script>\n", "text/plain; charset=utf-8"},
                 {std::string(kMaxValueBytes, '\xFF'), "application/octet-stream"}};
   for (const auto& [value, type] : values) {
-    const HttpResponse put = HandleLocally("PUT", "/keys/k?raw", value, {{"Content-Type", "text/html"}});
+    const HttpHeaders headers = {{"Content-Type", "text/html"}, {"Content-Length", std::to_string(value.size())}};
+    const HttpResponse put = HandleLocally("PUT", "/keys/k?raw", value, headers);
     const HttpResponse get = HandleLocally("GET", "/keys/k?raw");
     EXPECT_TRUE(get.body == value);
     EXPECT_EQ(get.content_type, type);
