@@ -1,5 +1,8 @@
 #include "base/flags.h"
 
+#include <algorithm>
+#include <span>
+
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "base/unknown_name.h"
@@ -47,6 +50,10 @@ absl::StatusOr<FlagValue> FlagTable::Read(const std::vector<std::string>& argume
   if (row == rows_.end())
     return absl::InvalidArgumentError(UnknownName("flag", argument, NamesIn(rows_, style_.dashes)));
   const auto& [name, flag] = *row;
+  if (flag.is_list && std::ranges::count(std::span(arguments.data(), at), name, FlagNameIn) > 0) {
+    return absl::InvalidArgumentError(
+        absl::StrCat("flag ", style_.dashes, name, " is repeated; give it once, with commas between the entries"));
+  }
   if (const size_t equals = argument.find('='); equals != std::string::npos) {
     if (flag.kind != Flag::Kind::kSwitch) return FlagValue{name, argument.substr(equals + 1)};
     return absl::InvalidArgumentError(absl::StrCat(style_.dashes, name, " takes no value"));

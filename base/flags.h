@@ -27,9 +27,10 @@ struct Flag {
   // Stores the value, or returns an error that names the flag. It is null if the program looks for the flag itself.
   std::function<absl::Status(const std::string& name, const std::string& value)> set = nullptr;
   const char* value_name = "value";  // completes the error "flag -ca needs a …"
+  bool is_list = false;              // see ListFlag
 };
 
-// Returns a flag that calls `set(name, value, out, more...)`. In all three functions, `out` must outlive the flag.
+// Returns a flag that calls `set(name, value, out, more...)`. In all these functions, `out` must outlive the flag.
 template <class Set, class T, class... More>
 Flag ValueFlag(Set set, T& out, More... more) {
   return {.set = [set, &out, more...](const std::string& name, const std::string& value) {
@@ -39,6 +40,11 @@ Flag ValueFlag(Set set, T& out, More... more) {
 template <class Set, class T>
 Flag BooleanFlag(Set set, T& out) {
   return {Flag::Kind::kBoolean, ValueFlag(set, out).set};
+}
+// Returns a flag whose value is a list. It must not be repeated, because the second list would replace the first.
+template <class Set, class T>
+Flag ListFlag(Set set, T& out) {
+  return {.set = ValueFlag(set, out).set, .is_list = true};
 }
 // Returns a flag that sets `out` to `value`.
 Flag SwitchFlag(bool& out, bool value = true);

@@ -89,7 +89,7 @@ absl::Status SetOutput(const std::string& flag, const std::string& value, std::s
 
 FlagTable FlagsOf(Options& o) {
   return FlagTable({
-      {"endpoints", ValueFlag(SetEndpoints, o.endpoints)},
+      {"endpoints", ListFlag(SetEndpoints, o.endpoints)},
       {"leader", SwitchFlag(o.leader)},
       {"api", ValueFlag(SetApi, o.api)},
       {"consistency", ValueFlag(SetWord, o.stale, "linearizable", "stale")},
@@ -103,7 +103,7 @@ FlagTable FlagsOf(Options& o) {
       {"watchers", NumberFlag(o.watchers, 1, 50'000)},
       {"prefixes", NumberFlag(o.prefixes, 1, 50'000)},
       {"watched", NumberFlag(o.watched, 0, 100)},
-      {"watch-endpoints", ValueFlag(SetEndpoints, o.watch_endpoints)},
+      {"watch-endpoints", ListFlag(SetEndpoints, o.watch_endpoints)},
       {"rate", NumberFlag(o.rate, 0, 1e7)},
       {"gets", NumberFlag(o.gets, 0, 100)},
       {"key-bytes", NumberFlag(o.key_bytes, 1, 1024)},

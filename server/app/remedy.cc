@@ -1,5 +1,6 @@
 #include "server/app/remedy.h"
 
+#include <algorithm>
 #include <set>
 
 #include <filesystem>
@@ -21,9 +22,11 @@ std::string StartWithoutOthers(const Options& options, const std::string& cluste
   const auto add = [&](const std::string& name, const std::string& value) {
     absl::StrAppend(&command, " -", name, "=", ShellQuoted(value));
   };
-  for (const auto& [name, value, origin] : options.flags) {
+  for (auto flag = options.flags.begin(); flag != options.flags.end(); ++flag) {
+    const auto& [name, value, origin] = *flag;
     if (!omitted.contains(name)) {
-      add(name, value);
+      const bool is_overridden = std::ranges::count(flag + 1, options.flags.end(), name, &FlagValue::name) > 0;
+      if (!is_overridden) add(name, value);
     } else if (origin == VariableOf(name)) {
       absl::StrAppend(&unset, "-u ", origin, " ");
     }

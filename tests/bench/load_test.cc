@@ -135,6 +135,7 @@ TEST(LoadOptions, BadFlagsNameFlagAndValue) {
   EXPECT_THAT(error({"--duration=0"}), HasSubstr("flag --duration: \"0\""));
   EXPECT_THAT(error({"--frobnicate"}), HasSubstr("--frobnicate"));
   EXPECT_THAT(error({"extra"}), HasSubstr("extra"));
+  EXPECT_THAT(ParseOptions({"--endpoints=:1", "--endpoints=:2"}).status().ToString(), HasSubstr("is repeated"));
   EXPECT_THAT(std::string(ParseOptions({}).status().message()), HasSubstr("--endpoints is missing"));
   EXPECT_THAT(std::string(ParseOptions({"--endpoints", ":1,x"}).status().message()), HasSubstr("\"x\""));
 }

@@ -43,7 +43,7 @@ class Addresses(Machines):
         self.start(1, host="10.0.0.1")
         self.await_voters(right_addresses(1))
         for i in (2, 3):
-            self.start(i, *USUAL, USUAL[0].replace("10.0.0.1", "machine1"))
+            self.start(i, HTTP_PEERS, USUAL[0].replace("10.0.0.1", "machine1"))
             self.wait_for(lambda: "cluster_on=node1" in self.log(i))
         self.assertEqual(request(2, "PUT", "/keys/k", {"value": "second cluster"})[0], 503)
         self.wait_for(lambda: "'bootstrap_blocked'" in str(request(2, "GET", "/api/cluster/health")))

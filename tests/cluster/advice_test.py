@@ -358,13 +358,13 @@ class Advice(Machines):
         self.wipe(1)
         for i, flag in [(1, f"-restore={self.directory}/backup"), (2, JOIN)]:
             self.assertEqual(self.refused_start(i, *USUAL, flag), [])
-            self.start(i, *USUAL, flag, self.log(i).split()[-1])
+            self.start(i, USUAL[1], flag, self.log(i).split()[-1])
             self.await_voters(right_addresses(1, i))
             if i == 1:
                 self.stop(1)
                 self.assertEqual(self.refused_start(1, *existing), [], "on each node, a command would bootstrap")
                 self.assertIn("restore one node, and let the others join", self.log(1))
-                self.start(1, *existing, "-peers=node1=10.0.0.1:7001")
+                self.start(1, *existing[1:], "-peers=node1=10.0.0.1:7001")
                 self.wait_for(lambda: request(1, "GET", "/keys/k")[0] == 200)
 
 

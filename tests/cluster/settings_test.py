@@ -3,10 +3,11 @@
 import contextlib
 import http.client
 import pathlib
+import subprocess
 import tempfile
 import unittest
 
-from support import main, program, run, single_node
+from support import TIMEOUT, free_ports, main, program, run, single_node
 
 SERVER, CLIENT = program("raftly-server"), program("raftly-client")
 
@@ -27,6 +28,17 @@ class InDirectory(unittest.TestCase):
         self.directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.enterContext(contextlib.chdir(self.directory))
 
+    def failure(self, *command):
+        """Returns the error output of a command that must fail."""
+        result = subprocess.run(command, capture_output=True, text=True, timeout=TIMEOUT, check=False)
+        self.assertIn(result.returncode, (1, 75), result.stderr)
+        return result.stderr
+
+    def refusal(self, *flags, variables=()):
+        """Returns the error output of a server that must not start."""
+        grpc, http = (f"127.0.0.1:{port}" for port in free_ports(2))
+        return self.failure("env", *variables, SERVER, "-id=a", "-grpc-addr", grpc, "-http-addr", http, *flags)
+
 
 class MissingBody(InDirectory):
     def test_put_without_a_body_keeps_the_value_but_an_empty_body_replaces_it(self):
@@ -38,6 +50,24 @@ class MissingBody(InDirectory):
                 self.assertEqual(ask(node, "GET", "/keys/k?raw"), (200, value))
             run(CLIENT, node, "put", "empty", "-stdin", "-allow-empty", input="")
             self.assertEqual(ask(node, "GET", "/keys/empty?raw"), (200, ""))
+
+
+class RepeatedList(InDirectory):
+    def test_repeated_list_is_refused(self):
+        for flag, first, second in [("peers", "b=:1", "c=:2"), ("http-peers", "a=:1", "a=:2"),
+                                    ("allowed-hosts", "one", "two")]:
+            self.assertIn(f"flag -{flag} is repeated", self.refusal(f"-{flag}", first, f"--{flag}={second}"))
+
+    def test_command_line_overrides_the_list_in_the_file(self):
+        pathlib.Path("a.conf").write_text("allowed-hosts = file\n")
+        flags = "-config=a.conf", "-allowed-hosts=line", "-heartbeat=10", "-heartbeat=20"
+        with single_node(SERVER, *flags) as node:
+            for host, status in [("line", 200), ("file", 403)]:
+                with contextlib.closing(http.client.HTTPConnection(node)) as connection:
+                    connection.request("GET", "/status", headers={"Host": host})
+                    self.assertEqual(connection.getresponse().status, status)
+        printed_command = self.refusal(*flags, "-initial-cluster-state=existing").splitlines()[-1]
+        self.assertEqual([word for word in printed_command.split() if "allowed-hosts" in word], ["-allowed-hosts=line"])
 
 
 if __name__ == "__main__":

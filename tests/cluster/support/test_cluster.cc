@@ -190,8 +190,13 @@ std::vector<std::string> TestCluster::Arguments(int node, const std::vector<std:
     http_peers += comma + Name(other) + "=" + Local(http_port(other));
     if (other != node) peers += (peers.empty() ? "" : ",") + Name(other) + "=" + Local(grpc_port(other));
   }
-  std::vector<std::string> of_cluster = {"-http-peers", http_peers};
-  if (!peers.empty()) of_cluster.insert(of_cluster.end(), {"-peers", peers});
+  std::vector<std::string> of_cluster;
+  const auto add_unless_given = [&](const std::string& flag, const std::string& list) {
+    const auto is_flag = [&](const std::string& word) { return word == flag || word.starts_with(flag + "="); };
+    if (!list.empty() && std::ranges::none_of(more, is_flag)) of_cluster.insert(of_cluster.end(), {flag, list});
+  };
+  add_unless_given("-http-peers", http_peers);
+  add_unless_given("-peers", peers);
   of_cluster.insert(of_cluster.end(), more.begin(), more.end());
   return OwnArguments(node, of_cluster);
 }

@@ -90,7 +90,7 @@ class TestCluster {
   // Sets another data directory for a node. Call it before Start.
   void SetDataDirectory(int node, const std::string& directory) { data_[node] = directory; }
 
-  // Returns the command line that Start uses, beginning with the binary.
+  // Returns the command line that Start uses, beginning with the binary. The flags in `more` override the usual ones.
   std::vector<std::string> Arguments(int node, const std::vector<std::string>& more = {}) const;
 
   // Starts a node. Call this and the other methods that start nodes only from the test's main thread: a server dies
