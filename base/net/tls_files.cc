@@ -12,8 +12,11 @@
 #include <ctime>
 #include <fstream>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
+#include "absl/strings/strip.h"
 #include "base/net/node_certificate.h"
 
 namespace raftly {
@@ -60,7 +63,8 @@ absl::StatusOr<std::string> Read(const TlsFile& file) {
     text.append(buffer.data(), static_cast<size_t>(in.gcount()));
   }
   if (text.size() > kMaxFileBytes) return FlagError(file, "the file is larger than 16 MiB");
-  if (in.eof()) return text;
+  // Editors on Windows may begin a file with a byte order mark.
+  if (in.eof()) return std::string(absl::StripPrefix(text, "\uFEFF"));
   const int error = errno == 0 ? EIO : errno;
   const absl::Status status = FlagError(file, absl::StrCat("cannot read the file: ", std::strerror(error)));
   // Another service may be about to create the file, or to mount its volume.
@@ -73,6 +77,23 @@ std::vector<Certificate> ParseCertificates(const std::string& pem) {
   const Bio in = Reading(pem);
   while (X509* one = PEM_read_bio_X509(in.get(), nullptr, NoPassphrase, nullptr)) all.emplace_back(one);
   ERR_clear_error();
+  return all;
+}
+
+// Parses a file of certificates whole, or not at all. OpenSSL stops at a damaged certificate, and takes one with a
+// damaged first line for a comment. So each line that begins or ends a certificate must be accounted for.
+absl::StatusOr<std::vector<Certificate>> ParseBundle(const std::string& pem, const TlsFile& file) {
+  size_t begins = 0, ends = 0, boundaries = 0;
+  for (const absl::string_view line : absl::StrSplit(pem, '\n')) {
+    if (absl::StartsWith(line, "#")) continue;
+    begins += absl::StrContains(line, "-----BEGIN") ? 1 : 0;
+    ends += absl::StrContains(line, "-----END") ? 1 : 0;
+    boundaries += absl::StrContains(line, "CERTIFICATE-----") ? 1 : 0;
+  }
+  std::vector<Certificate> all = ParseCertificates(pem);
+  if (all.empty() && boundaries == 0) return FlagError(file, "the file contains no PEM certificate");
+  if (begins != ends || boundaries != 2 * all.size())
+    return FlagError(file, "a certificate in the file is damaged or incomplete");
   return all;
 }
 
@@ -144,8 +165,9 @@ class ChainFinder {
 };
 
 absl::Status UseCertificate(SSL_CTX* context, const TlsMaterial& material, const TlsFiles& files) {
-  std::vector<Certificate> chain = ParseCertificates(material.certificate);
-  if (chain.empty()) return FlagError(files.certificate, "the file contains no PEM certificate");
+  const auto bundle = ParseBundle(material.certificate, files.certificate);
+  if (!bundle.ok()) return bundle.status();
+  const std::vector<Certificate>& chain = *bundle;
   if (SSL_CTX_use_certificate(context, chain.front().get()) != 1)
     return FlagError(files.certificate, "OpenSSL rejects the certificate");
   for (size_t i = 1; i < chain.size(); ++i) {
@@ -162,9 +184,9 @@ absl::Status UseCertificate(SSL_CTX* context, const TlsMaterial& material, const
 }
 
 absl::Status UseCaCertificates(SSL_CTX* context, const TlsMaterial& material, const TlsFiles& files) {
-  const std::vector<Certificate> ca_certificates = ParseCertificates(material.ca_certificates);
-  if (ca_certificates.empty()) return FlagError(files.ca_certificates, "the file contains no PEM certificate");
-  for (const Certificate& one : ca_certificates) {
+  const auto ca_certificates = ParseBundle(material.ca_certificates, files.ca_certificates);
+  if (!ca_certificates.ok()) return ca_certificates.status();
+  for (const Certificate& one : *ca_certificates) {
     if (X509_STORE_add_cert(SSL_CTX_get_cert_store(context), one.get()) != 1) {
       return FlagError(files.ca_certificates, "OpenSSL rejects a certificate in the file");
     }

@@ -7,7 +7,10 @@ import subprocess
 import tempfile
 import unittest
 
-from support import TIMEOUT, free_ports, main, program, run, single_node
+from support import TIMEOUT, eventually, free_ports, main, program, run, single_node
+
+# isort: split
+import raftly  # support has put it on the path
 
 SERVER, CLIENT = program("raftly-server"), program("raftly-client")
 
@@ -21,6 +24,18 @@ def ask(address, method, target, headers=(), body=None):
         connection.endheaders(body)
         response = connection.getresponse()
         return response.status, response.read().decode()
+
+
+def new_certificate(name):
+    """Writes NAME.crt and NAME.key, which suit the node "a". Returns the certificate."""
+    run("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj",
+        f"/CN={name}", "-addext", "subjectAltName=URI:raftly:a,IP:127.0.0.1", "-keyout", f"{name}.key", "-out",
+        f"{name}.crt")
+    return pathlib.Path(f"{name}.crt").read_text()
+
+
+def health(node):
+    return ask(node, "GET", "/api/cluster/health")[1]
 
 
 class InDirectory(unittest.TestCase):
@@ -68,6 +83,37 @@ class RepeatedList(InDirectory):
                     self.assertEqual(connection.getresponse().status, status)
         printed_command = self.refusal(*flags, "-initial-cluster-state=existing").splitlines()[-1]
         self.assertEqual([word for word in printed_command.split() if "allowed-hosts" in word], ["-allowed-hosts=line"])
+
+
+class Bundle(InDirectory):
+    FLAGS = "-id=a", "-tls-cert=own.crt", "-tls-key=own.key", "-tls-ca=bundle.pem"
+
+    def setUp(self):
+        super().setUp()
+        self.own, self.other = new_certificate("own"), new_certificate("other")
+        self.bundle = pathlib.Path("bundle.pem")
+
+    def test_damaged_certificate_is_refused_by_the_server_and_the_clients(self):
+        lines = self.other.splitlines(keepends=True)
+        for damaged in [self.other.replace("MII", "M!I", 1), "".join(lines[:3] + lines[4:]), "".join(lines[:-1]),
+                        "".join(lines[1:]), self.other[1:], "  " + "  ".join(lines), self.other[:15]]:
+            for text in (self.own + damaged, self.own + damaged + self.own):
+                with self.subTest(text):
+                    self.bundle.write_text(text)
+                    self.assertIn("is damaged", self.failure(CLIENT, "-ca=bundle.pem", "https://127.0.0.1:1", "status"))
+                    self.assertRaises(raftly.Error, raftly.Client, ["https://127.0.0.1:1"], ca="bundle.pem")
+                    self.assertRegex(self.refusal(*self.FLAGS), "-tls-ca.*is damaged")
+                    self.assertRegex(self.refusal("-http-tls-cert=bundle.pem", "-http-tls-key=own.key"),
+                                     "-http-tls-cert.*is damaged")
+
+    def test_comments_keys_and_windows_line_ends_are_accepted_and_later_damage_is_reported(self):
+        disabled = "".join(f"# {line}\n" for line in self.other.splitlines())
+        text = f"\ufeff{self.other}\nsubject=CN = own\n{disabled}{pathlib.Path('own.key').read_text()}{self.own}"
+        self.bundle.write_text(text.rstrip(), encoding="utf-8", newline="\r\n")
+        raftly.Client(["https://127.0.0.1:1"], ca="bundle.pem").close()
+        with single_node(SERVER, *self.FLAGS) as node:
+            self.bundle.write_text(self.own + self.other[:-40])
+            self.assertTrue(eventually(lambda: "is damaged" in health(node)))
 
 
 if __name__ == "__main__":

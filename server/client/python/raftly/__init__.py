@@ -31,6 +31,7 @@ import http.client
 import ipaddress
 import json
 import os
+import re
 import secrets
 import socket
 import ssl
@@ -381,6 +382,10 @@ class _Trust:
         context = ssl.create_default_context()
         if self._ca:
             context.load_verify_locations(self._ca)
+            # OpenSSL takes a certificate with a damaged first line for a comment.
+            blocks = rb"(?m)^#.*|^(\xef\xbb\xbf)?-----BEGIN ([A-Z0-9 ]+)-----\s*$[^-]*^-----END \2-----"
+            if re.search(rb"-----BEGIN C|CERTIFICATE-----", re.sub(blocks, b"", self._read())):
+                raise OSError(f"{self._ca}: a certificate in the file is damaged or incomplete")
         return context
 
 
