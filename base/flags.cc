@@ -5,6 +5,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
+#include "base/secrets.h"
 #include "base/unknown_name.h"
 
 namespace raftly {
@@ -47,8 +48,10 @@ absl::StatusOr<std::vector<std::string>> FlagTable::Parse(const std::vector<std:
 absl::StatusOr<FlagValue> FlagTable::Read(const std::vector<std::string>& arguments, size_t& at) const {
   const std::string& argument = arguments[at];
   const auto row = rows_.find(FlagNameIn(argument));
-  if (row == rows_.end())
-    return absl::InvalidArgumentError(UnknownName("flag", argument, NamesIn(rows_, style_.dashes)));
+  if (row == rows_.end()) {
+    const std::string shown = WithoutSecrets(argument.substr(0, argument.find('=')));
+    return absl::InvalidArgumentError(UnknownName("flag", shown, NamesIn(rows_, style_.dashes)));
+  }
   const auto& [name, flag] = *row;
   if (flag.is_list && std::ranges::count(std::span(arguments.data(), at), name, FlagNameIn) > 0) {
     return absl::InvalidArgumentError(

@@ -18,6 +18,7 @@
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
 #include "base/net/node_certificate.h"
+#include "base/secrets.h"
 
 namespace raftly {
 namespace {
@@ -48,8 +49,10 @@ int NoPassphrase(char*, int, int, void*) { return 0; }
 
 absl::Status FlagError(const TlsFile& file, const std::string& why) {
   ERR_clear_error();
-  return absl::InvalidArgumentError(
-      absl::StrCat(file.is_option ? "option " : "flag -", file.flag, ": \"", file.path, "\": ", why));
+  const std::string path = WithoutSecrets(file.flag, file.path);
+  return absl::InvalidArgumentError(absl::StrCat(file.is_option ? "option " : "flag -", file.flag, ": \"", path,
+                                                 "\": ", why,
+                                                 path == file.path ? "" : "; give the file's path, not its contents"));
 }
 
 absl::StatusOr<std::string> Read(const TlsFile& file) {

@@ -8,12 +8,13 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/flags.h"
+#include "base/secrets.h"
 
 namespace raftly::load {
 namespace {
 
 absl::Status FlagError(const std::string& flag, const std::string& value, const std::string& why) {
-  return absl::InvalidArgumentError(absl::StrCat("flag --", flag, ": \"", value, "\": ", why));
+  return absl::InvalidArgumentError(absl::StrCat("flag --", flag, ": \"", WithoutSecrets(value), "\": ", why));
 }
 
 template <class Number>
@@ -79,7 +80,7 @@ absl::Status SetText(const std::string&, const std::string& value, std::string& 
 
 absl::Status SetToken(const std::string& flag, const std::string& value, std::string& out) {
   std::ifstream(value) >> out;
-  return out.empty() ? FlagError(flag, value, "the file contains no token") : absl::OkStatus();
+  return out.empty() ? FlagError(flag, WithoutSecrets(flag, value), "the file contains no token") : absl::OkStatus();
 }
 
 absl::Status SetOutput(const std::string& flag, const std::string& value, std::string& out) {

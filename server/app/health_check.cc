@@ -5,6 +5,7 @@
 #include <chrono>
 
 #include "absl/strings/str_cat.h"
+#include "base/secrets.h"
 #include "server/http/client/connect_error.h"
 #include "server/http/client/http_client.h"
 #include "server/http/client/httplib_versions.h"
@@ -18,9 +19,10 @@ constexpr int kTimeoutSeconds = 2;
 }  // namespace
 
 absl::Status CheckHealth(const std::string& url, const TlsFile& ca_certificates) {
+  const std::string shown = WithoutSecrets(url);
   const auto where = ParseServerUrl(url);
   if (!where.ok()) {
-    return absl::InvalidArgumentError(absl::StrCat("flag -health-check: \"", url, "\": want http://host:port/path"));
+    return absl::InvalidArgumentError(absl::StrCat("flag -health-check: \"", shown, "\": want http://host:port/path"));
   }
   const auto trust = ReadTlsFiles({.ca_certificates = ca_certificates});
   if (!trust.ok()) return trust.status();
@@ -32,16 +34,17 @@ absl::Status CheckHealth(const std::string& url, const TlsFile& ca_certificates)
   SendPathsAsTheyAre(client);
   const auto result = client.Get(where->path);
   if (!result) {
-    if (const char* tls = TlsErrorMessage(result.error())) return absl::UnavailableError(absl::StrCat(url, ": ", tls));
+    if (const char* tls = TlsErrorMessage(result.error()))
+      return absl::UnavailableError(absl::StrCat(shown, ": ", tls));
     const bool connected = result.error() == httplib::Error::Read || result.error() == httplib::Error::Write;
     const std::chrono::seconds timeout(kTimeoutSeconds);
     return absl::UnavailableError(
-        absl::StrCat(url, ": ", connected ? "no response in time" : DescribeConnectError(where->address, timeout)));
+        absl::StrCat(shown, ": ", connected ? "no response in time" : DescribeConnectError(where->address, timeout)));
   }
   if (!ComesFromRaftly(*result)) {
-    return absl::UnavailableError(absl::StrCat(url, ": ", DescribeForeignResponse(result->status)));
+    return absl::UnavailableError(absl::StrCat(shown, ": ", DescribeForeignResponse(result->status)));
   }
-  if (result->status != 200) return absl::UnavailableError(absl::StrCat(url, ": status ", result->status));
+  if (result->status != 200) return absl::UnavailableError(absl::StrCat(shown, ": status ", result->status));
   return absl::OkStatus();
 }
 

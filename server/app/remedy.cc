@@ -5,6 +5,7 @@
 
 #include <filesystem>
 #include "absl/strings/str_cat.h"
+#include "base/secrets.h"
 #include "raft/state/errors.h"
 #include "server/app/offline/addresses.h"
 #include "server/app/offline/format_0/migration.h"
@@ -26,7 +27,7 @@ std::string StartWithoutOthers(const Options& options, const std::string& cluste
     const auto& [name, value, origin] = *flag;
     if (!omitted.contains(name)) {
       const bool is_overridden = std::ranges::count(flag + 1, options.flags.end(), name, &FlagValue::name) > 0;
-      if (!is_overridden) add(name, value);
+      if (!is_overridden) add(name, WithoutSecrets(name, value));
     } else if (origin == VariableOf(name)) {
       absl::StrAppend(&unset, "-u ", origin, " ");
     }

@@ -14,6 +14,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "base/flags.h"
+#include "base/secrets.h"
 #include "base/unknown_name.h"
 #include "raft/storage/node_id.h"
 #include "server/client/endpoints.h"
@@ -140,7 +141,7 @@ Flag Storing(absl::Status (*store)(const std::string&, T&), T& out, Flag flag = 
     absl::Status stored = store(value, out);
     if (stored.ok()) return stored;
     return absl::InvalidArgumentError(
-        absl::StrCat("flag -", name, ": ", std::string(stored.message()), ", not \"", value, "\""));
+        absl::StrCat("flag -", name, ": ", std::string(stored.message()), ", not \"", WithoutSecrets(value), "\""));
   };
   return flag;
 }
@@ -284,11 +285,11 @@ absl::Status CheckEndpoints(const ClientCommand& command) {
     const auto endpoint = client::ParseEndpoint(text);
     if (!endpoint.ok()) {
       return absl::InvalidArgumentError(
-          absl::StrCat("address \"", text, "\": ", std::string(endpoint.status().message())));
+          absl::StrCat("address \"", WithoutSecrets(text), "\": ", std::string(endpoint.status().message())));
     }
     if (!endpoint->tls && !command.ca_certificates.empty()) {
-      return absl::InvalidArgumentError(
-          absl::StrCat("address \"", text, "\" must begin with https://, because -ca or RAFTLY_CLIENT_CA is set"));
+      return absl::InvalidArgumentError(absl::StrCat(
+          "address \"", WithoutSecrets(text), "\" must begin with https://, because -ca or RAFTLY_CLIENT_CA is set"));
     }
   }
   return absl::OkStatus();
@@ -307,7 +308,7 @@ absl::Status CheckTokenStaysSecret(const ClientCommand& command) {
 absl::Status Checked(std::string_view argument, const std::string& value, const absl::Status& status) {
   if (status.ok()) return status;
   return absl::InvalidArgumentError(
-      absl::StrCat(std::string(argument), " \"", value, "\": ", std::string(status.message())));
+      absl::StrCat(std::string(argument), " \"", WithoutSecrets(value), "\": ", std::string(status.message())));
 }
 
 absl::Status SetMemberAddresses(const std::string& id, const std::string& grpc, const std::string& http,
@@ -427,7 +428,8 @@ absl::StatusOr<ClientCommand> ParseClientCommand(const std::vector<std::string>&
     absl::StrAppend(&word, " ", name);
   }
   const auto verb = verbs.find(name);
-  if (verb == verbs.end()) return absl::InvalidArgumentError(UnknownName("command", word, CommandsLike(word)));
+  if (verb == verbs.end())
+    return absl::InvalidArgumentError(UnknownName("command", WithoutSecrets(word), CommandsLike(word)));
   command.verb = verb->second.verb;
   const auto operands = words.TakeOperands(command.verb);
   if (!operands.ok()) return operands.status();

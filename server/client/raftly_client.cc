@@ -9,6 +9,7 @@
 #include "base/json_bytes.h"
 #include "base/json_writer.h"
 #include "base/net/tls_files.h"
+#include "base/secrets.h"
 #include "base/utf8.h"
 #include "server/client/endpoints.h"
 #include "server/client/responses.h"
@@ -85,10 +86,11 @@ absl::StatusOr<std::unique_ptr<Client>> Client::Open(ClientOptions options) {
     auto endpoint = ParseEndpoint(text);
     if (!endpoint.ok()) {
       return absl::InvalidArgumentError(
-          absl::StrCat("address \"", text, "\": ", std::string(endpoint.status().message())));
+          absl::StrCat("address \"", WithoutSecrets(text), "\": ", std::string(endpoint.status().message())));
     }
     if (!endpoint->tls && !options.ca_certificates.empty()) {
-      return absl::InvalidArgumentError(absl::StrCat("-ca: \"", text, "\" does not begin with https://"));
+      return absl::InvalidArgumentError(
+          absl::StrCat("-ca: \"", WithoutSecrets(text), "\" does not begin with https://"));
     }
     if (!options.token.empty() && !options.allow_plaintext_token) {
       if (auto safe = CheckSafeForToken(*endpoint, "allow_plaintext_token"); !safe.ok()) return safe;

@@ -1,5 +1,6 @@
 """Tests that the server and the clients refuse slips in settings and requests, and accept the nearest right ones."""
 
+import base64
 import contextlib
 import http.client
 import pathlib
@@ -114,6 +115,54 @@ class Bundle(InDirectory):
         with single_node(SERVER, *self.FLAGS) as node:
             self.bundle.write_text(self.own + self.other[:-40])
             self.assertTrue(eventually(lambda: "is damaged" in health(node)))
+
+
+class MisplacedSecret(InDirectory):
+    def setUp(self):
+        super().setUp()
+        new_certificate("own")
+        self.key = pathlib.Path("own.key").read_text()
+        self.token = run(SERVER, "-new-token", "ada", "read").splitlines()[0]
+
+    def assert_hidden(self, secret, error):
+        self.assertIn("<hidden>", error)
+        self.assertNotIn(secret, error)
+
+    def test_errors_of_the_server_hide_secrets(self):
+        line, encoded = self.key.splitlines()[2], base64.b64encode(self.key.encode()).decode()
+        for secret, *flags in [
+            (line, "-http-tls-cert=own.crt", f"-http-tls-key={self.key}"),
+            (line, f"-http-tls-cert={self.key}", "-http-tls-key=own.key"),
+            (line, "-http-tls-cert=own.crt", f"-http-tls-key={self.key}", "-initial-cluster-state=existing"),
+            (line, f"-tls-key={self.key}"),
+            (line, self.key),
+            (encoded, "-http-tls-cert=own.crt", f"-http-tls-key={encoded}"),
+            (self.token, f"-tokens={self.token}"),
+            (self.token, self.token),
+            ("hunter2", "-join-token-file=hunter2"),
+            ("hunter2", "-join=127.0.0.1:1", "-join-token-file=hunter2"),
+            ("hunter2", "-join=https://ada:hunter2@127.0.0.1:1"),
+            ("hunter2", "-join=http://127.0.0.1:1/?token=hunter2"),
+            ("hunter2", "-http-peers=a=ada:hunter2@127.0.0.1:1"),
+            ("hunter2", "-health-check=http://ada:hunter2@127.0.0.1:1/healthz"),
+        ]:
+            with self.subTest(flags):
+                self.assert_hidden(secret, self.refusal(*flags))
+
+    def test_errors_of_the_clients_hide_secrets(self):
+        for secret in (self.token, "hunter2"):
+            self.assert_hidden(secret, self.failure(CLIENT, "-token-file", secret, "127.0.0.1:1", "status"))
+        for secret, address in [("hunter2", "https://ada:hunter2@127.0.0.1:1"), ("hunter2", ":hunter2@127.0.0.1:1"),
+                                ("hunter2", "http://127.0.0.1:1/?token=hunter2"), (self.token, self.token)]:
+            self.assert_hidden(secret, self.failure(CLIENT, address, "status"))
+            with self.assertRaises(raftly.Error) as raised:
+                raftly.Client([address])
+            self.assert_hidden(secret, str(raised.exception))
+
+    def test_names_of_files_are_still_shown(self):
+        pathlib.Path("empty").touch()
+        for name in ("absent.json", "/run/raftly@a/absent", "./absent", "empty"):
+            self.assertIn(f'"{name}"', self.refusal(f"-tokens={name}"))
 
 
 if __name__ == "__main__":

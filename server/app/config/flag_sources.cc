@@ -14,6 +14,7 @@
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "base/net/tls_files.h"
+#include "base/secrets.h"
 #include "base/unknown_name.h"
 
 extern char** environ;  // NOLINT(readability-redundant-declaration): no header of macOS declares it
@@ -36,7 +37,8 @@ absl::StatusOr<FlagValue> ParseConfigLine(absl::string_view line, const std::vec
   if (equals == line.npos || name.empty() || name.find_first_of(" \t") != name.npos) {
     return absl::InvalidArgumentError("the line must have the form name = value");
   }
-  if (!known.rows().contains(name)) return absl::InvalidArgumentError(UnknownName("flag", name, NamesIn(known.rows())));
+  if (!known.rows().contains(name))
+    return absl::InvalidArgumentError(UnknownName("flag", WithoutSecrets(name), NamesIn(known.rows())));
   if (IsCommand(name) || name == "config") {
     return absl::InvalidArgumentError(absl::StrCat("flag -", name, " is not allowed in a configuration file"));
   }

@@ -16,6 +16,7 @@
 #include "absl/strings/str_join.h"
 #include "base/flags.h"
 #include "base/parse_number.h"
+#include "base/secrets.h"
 #include "raft/storage/node_id.h"
 #include "server/api/access/allowed_hosts.h"
 #include "server/api/access/tokens.h"
@@ -31,7 +32,7 @@ constexpr char kFlagPayload[] = "raftly/flag";  // the name of the flag that an 
 
 absl::Status FlagError(std::string_view flag, std::string_view value, std::string_view why) {
   absl::Status error = absl::InvalidArgumentError(absl::StrCat("flag -", absl::string_view(flag.data(), flag.size()),
-                                                               ": \"", absl::string_view(value.data(), value.size()),
+                                                               ": \"", WithoutSecrets(value),
                                                                "\": ", absl::string_view(why.data(), why.size())));
   error.SetPayload(kFlagPayload, absl::Cord(absl::string_view(flag.data(), flag.size())));
   return error;
@@ -270,7 +271,8 @@ absl::Status CheckTls(const std::vector<TlsFile>& files) {
   const TlsFile* missing = nullptr;
   for (const TlsFile& file : files) (file.path.empty() ? missing : configured) = &file;
   if (configured == nullptr || missing == nullptr) return absl::OkStatus();
-  return FlagError(configured->flag, configured->path, absl::StrCat("needs -", missing->flag, " as well"));
+  return FlagError(configured->flag, WithoutSecrets(configured->flag, configured->path),
+                   absl::StrCat("needs -", missing->flag, " as well"));
 }
 
 // Warns if other machines can reach this node without authentication or encryption (docs/security.md).
@@ -300,7 +302,8 @@ std::string OnlyOwnEntry(const Options& options) {
 absl::Status CheckJoin(const Options& options) {
   if (!options.join) {
     const TlsFile& token = options.join_token;
-    return token.path.empty() ? absl::OkStatus() : FlagError(token.flag, token.path, "needs -join as well");
+    if (token.path.empty()) return absl::OkStatus();
+    return FlagError(token.flag, WithoutSecrets(token.flag, token.path), "needs -join as well");
   }
   const std::string url = ToString(*options.join);
   if (!options.peers.empty())
@@ -383,8 +386,8 @@ absl::StatusOr<Options> ParseOptions(const std::vector<std::string>& arguments, 
   std::vector<FlagValue> command_line;
   for (size_t i = 0; i < arguments.size(); ++i) {
     if (!arguments[i].starts_with('-') || arguments[i] == "-" || arguments[i] == "--") {
-      return absl::InvalidArgumentError(
-          absl::StrCat("unexpected argument \"", arguments[i], "\" (boolean flags need '=', as in -pre-vote=false)"));
+      return absl::InvalidArgumentError(absl::StrCat("unexpected argument \"", WithoutSecrets(arguments[i]),
+                                                     "\" (boolean flags need '=', as in -pre-vote=false)"));
     }
     auto flag = known.Read(arguments, i);
     if (!flag.ok()) return flag.status();

@@ -403,8 +403,9 @@ class _Endpoint:
                 port = 443 if url.scheme == "https" else 80
         except ValueError:
             port = None
-        if url.scheme not in ("http", "https") or not port or url.path not in ("", "/") or url.query or url.username:
-            raise Error(f'address "{text}": expected host:port, http://host:port or https://host:port')
+        if url.scheme not in ("http", "https") or not port or url.path not in ("", "/") or url.query or "@" in text:
+            shown = re.sub(r"(?s)(?:(?<=://)|^(?!.*://)).*(?=@)|(?<=\?).+|raftly_[0-9a-f]{32,}", "<hidden>", text)
+            raise Error(f'address "{shown}": expected host:port, http://host:port or https://host:port')
         self.name = url.netloc
         self._host, self._port = url.hostname or "localhost", port
         self._trust = trust if url.scheme == "https" else None
