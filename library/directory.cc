@@ -1,7 +1,13 @@
 #include "library/directory.h"
 
 #include <algorithm>
+#include <array>
+#include <filesystem>
+#include <string_view>
 
+#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
 #include "raft/adapter/file_storage.h"
 #include "raft/storage/data_directory.h"
 
@@ -10,10 +16,42 @@ namespace {
 
 std::string MarkerOfNewState(const std::string& data_dir) { return StateDirectory(data_dir) + "/raftly-new"; }
 
+// Returns what a shell or an editor should have removed from one component of a path, or null.
+const char* SlipIn(const std::string& name) {
+  const auto is_at_an_end = [&](std::string_view text) { return name.starts_with(text) || name.ends_with(text); };
+  const auto occurs = [&](const char* text) { return absl::StrContains(name, text); };
+  if (std::ranges::any_of(std::array{"\"", "'", "`", "“", "”", "‘", "’"}, is_at_an_end)) return "quotes";
+  if (std::ranges::any_of(std::array{" #", "\t#", " ;"}, occurs)) return "a comment";
+  if (occurs("$")) return "a variable";
+  // The last three are the no-break space, the zero-width space and the byte order mark.
+  if (std::ranges::any_of(std::array{" ", "\u00A0", "\u200B", "\uFEFF"}, is_at_an_end) ||
+      std::ranges::any_of(name, [](unsigned char c) { return absl::ascii_iscntrl(c); }))
+    return "a stray space or line end";
+  return nullptr;
+}
+
 }  // namespace
 
+absl::Status CheckDirectoryName(FileSystem& files, const std::string& directory) {
+  const char* slip = directory.starts_with('~') ? "~" : nullptr;
+  std::error_code ignored;
+  for (std::filesystem::path path = directory; slip == nullptr && path.has_relative_path();) {
+    slip = SlipIn(path.filename().string());
+    const bool is_named = path.has_filename();  // false for a path that ends with a slash
+    path = path.parent_path();
+    // The user may have no say in the names of the parents, such as that of a volume.
+    if (is_named && path.is_absolute() && std::filesystem::exists(path, ignored)) break;
+  }
+  if (slip == nullptr) return absl::OkStatus();
+  const auto own_files = offline::NodeFiles(files, directory);
+  if (own_files.ok() && !own_files->empty()) return absl::OkStatus();
+  return absl::InvalidArgumentError(absl::StrCat("data directory \"", directory, "\": the name contains ", slip,
+                                                 ", and would give a new, empty store; write the plain path"));
+}
+
 absl::Status ClaimDirectory(FileSystem& files, const NodeOptions& options) {
-  absl::Status status = offline::CheckApplication(files, options.directory, options.application);
+  absl::Status status = CheckDirectoryName(files, options.directory);
+  if (status.ok()) status = offline::CheckApplication(files, options.directory, options.application);
   if (status.ok()) status = offline::CheckNotInterrupted(files, options.directory, kLibraryNames);
   if (status.ok()) status = files.CheckOwner(options.directory, IsNodeFile);
   return status.ok() ? files.CreateDirectory(options.directory) : status;

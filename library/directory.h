@@ -13,6 +13,10 @@
 
 namespace raftly {
 
+// Returns InvalidArgument if the name has quotes, a comment, ~, a variable or a stray space, unless the directory holds
+// a node's data. Nothing expands or removes these, so the node would silently start with an empty directory.
+absl::Status CheckDirectoryName(FileSystem& files, const std::string& directory);
+
 inline constexpr offline::Names kLibraryNames{
     .restore = "Restore", .continue_alone = "RecoverAlone", .addresses = "the option members"};
 

@@ -22,6 +22,7 @@ offline::StoppedNode StoppedNodeOf(FileSystem& files, const NodeOptions& options
 absl::Status WithState(const std::shared_ptr<FileSystem>& files, const NodeOptions& options, StateMachine& machine,
                        absl::FunctionRef<absl::Status(const offline::State&)> operation) {
   if (absl::Status status = CheckOptions(options); !status.ok()) return status;
+  if (absl::Status status = CheckDirectoryName(*files, options.directory); !status.ok()) return status;
   absl::StatusOr<std::unique_ptr<FileLock>> lock;
   const auto adapter = Adapt(std::shared_ptr<StateMachine>(&machine, [](StateMachine*) {}), options.application);
   return operation(

@@ -165,5 +165,34 @@ class MisplacedSecret(InDirectory):
             self.assertIn(f'"{name}"', self.refusal(f"-tokens={name}"))
 
 
+class DirectoryName(InDirectory):
+    def test_slips_are_refused_from_every_source(self):
+        path = f"{self.directory}/store"
+        for name in [f'"{path}"', f"'{path}'", f"“{path}”", f"{path} # on /dev/sdb", f"{path} ", f"{path}/ ", f"{path} /",
+                     f" {path}", f"{path}\r", f"\u00a0{path}", "~/store", "$HOME/store", path + "-${ID}/a"]:
+            with self.subTest(name):
+                self.assertIn("write the plain path", self.refusal("-data-dir", name))
+                self.assertIn("write the plain path", self.refusal(variables=[f"RAFTLY_DATA_DIR={name}"]))
+        pathlib.Path("a.conf").write_text("data-dir = ~/store\n")
+        self.assertIn("the name contains ~", self.refusal("-config=a.conf"))
+        self.assertEqual([file.name for file in self.directory.iterdir()], ["a.conf"])
+
+    def test_odd_name_is_accepted_only_with_data(self):
+        with single_node(SERVER, "-data-dir=plain") as node:
+            run(CLIENT, node, "put", "k", "kept")
+        odd = pathlib.Path("~/store")
+        odd.mkdir(parents=True)
+        self.assertIn("the name contains ~", self.refusal(f"-data-dir={odd}"))
+        pathlib.Path("plain").rename(odd)
+        with single_node(SERVER, f"-data-dir={odd}") as node:
+            self.assertEqual(ask(node, "GET", "/keys/k?raw"), (200, "kept"))
+
+    def test_ordinary_names_and_odd_parents_that_exist_are_accepted(self):
+        (self.directory / "disk #2").mkdir()
+        for name in ("Ada's data/café#1~", f"{self.directory}/disk #2/store/"):
+            with single_node(SERVER, "-data-dir", name):
+                self.assertTrue(pathlib.Path(name, "identity").exists())
+
+
 if __name__ == "__main__":
     main()

@@ -20,6 +20,7 @@ TEST_F(Starting, WrongOptionIsNamedAndCreatesNoDirectory) {
          wrong.members = {{wrong.id = "a b", "127.0.0.1:1"}};
        }},
       {"directory", [](NodeOptions& wrong) { wrong.directory = ""; }},
+      {"directory", [](NodeOptions& wrong) { wrong.directory += " # the fast disk"; }},
       {"application", [](NodeOptions& wrong) { wrong.application = ""; }},
       {"members", [](NodeOptions& wrong) { wrong.members = {}; }},
       {"members", [](NodeOptions& wrong) { wrong.id = "other"; }},
