@@ -8,6 +8,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
+#include "base/readable.h"
 #include "raft/adapter/file_storage.h"
 #include "raft/storage/data_directory.h"
 
@@ -49,8 +50,34 @@ absl::Status CheckDirectoryName(FileSystem& files, const std::string& directory)
                                                  ", and would give a new, empty store; write the plain path"));
 }
 
+absl::Status CheckReserveFits(FileSystem& files, const std::string& directory, uint64_t reserve_bytes,
+                              const char* setting) {
+  constexpr uint64_t kMinLogBytes = uint64_t{8} << 20;  // what the log preallocates besides the reserve
+  const uint64_t usual_reserve = NodeOptions().reserve_bytes;
+  if (reserve_bytes <= usual_reserve) return absl::OkStatus();
+  std::error_code error;
+  std::filesystem::path existing = std::filesystem::absolute(directory, error);
+  while (existing.has_relative_path() && !std::filesystem::exists(existing, error)) existing = existing.parent_path();
+  const std::filesystem::space_info disk = std::filesystem::space(existing, error);
+  const auto own_files = offline::NodeFiles(files, directory);
+  if (error || disk.capacity == 0 || !own_files.ok()) return absl::OkStatus();  // the start reports a bad directory
+
+  // The node's files contain the reserve of its previous run.
+  uint64_t room = disk.available;
+  for (const std::string& path : *own_files) {
+    if (const uint64_t bytes = std::filesystem::file_size(path, error); !error) room += bytes;
+  }
+  // On a disk that is full already, the node takes nothing from others, and must start to serve reads and deletes.
+  if (!own_files->empty() && disk.available < usual_reserve) room = disk.capacity;
+  if (reserve_bytes < room && room - reserve_bytes >= kMinLogBytes) return absl::OkStatus();
+  return absl::ResourceExhaustedError(absl::StrCat(setting, ": a reserve of ", ReadableSize(reserve_bytes),
+                                                   " would fill the disk, which has ", ReadableSize(room), " for ",
+                                                   directory, "; lower the reserve"));
+}
+
 absl::Status ClaimDirectory(FileSystem& files, const NodeOptions& options) {
   absl::Status status = CheckDirectoryName(files, options.directory);
+  if (status.ok()) status = CheckReserveFits(files, options.directory, options.reserve_bytes, "option reserve_bytes");
   if (status.ok()) status = offline::CheckApplication(files, options.directory, options.application);
   if (status.ok()) status = offline::CheckNotInterrupted(files, options.directory, kLibraryNames);
   if (status.ok()) status = files.CheckOwner(options.directory, IsNodeFile);

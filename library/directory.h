@@ -17,6 +17,11 @@ namespace raftly {
 // a node's data. Nothing expands or removes these, so the node would silently start with an empty directory.
 absl::Status CheckDirectoryName(FileSystem& files, const std::string& directory);
 
+// Returns ResourceExhausted if a reserve above the default would take the whole disk of `directory`, which need not
+// exist yet. `setting` names the flag or option in the error.
+absl::Status CheckReserveFits(FileSystem& files, const std::string& directory, uint64_t reserve_bytes,
+                              const char* setting);
+
 inline constexpr offline::Names kLibraryNames{
     .restore = "Restore", .continue_alone = "RecoverAlone", .addresses = "the option members"};
 

@@ -22,7 +22,6 @@
 #include "absl/synchronization/mutex.h"
 #include "base/clock.h"
 #include "base/terminal.h"
-#include "library/directory.h"
 #include "library/logging/log.h"
 #include "library/logging/log_rate_limiter.h"
 #include "library/offline.h"
@@ -153,7 +152,7 @@ absl::Status CheckFirstAddresses(FileSystem& files, const Options& options) {
 
 // Restores a backup if the flag -restore requires it. Checks that the node may start with its data directory.
 absl::Status PrepareDataDirectory(FileSystem& files, const Options& options, const Logger& log) {
-  if (auto status = CheckDirectoryName(files, options.data_dir); !status.ok()) return status;
+  if (auto status = CheckDiskFlags(options); !status.ok()) return status;
   if (auto status = CheckIsServerDirectory(files, options.data_dir); !status.ok()) return status;
   if (auto status = CheckFirstAddresses(files, options); !status.ok()) return status;
   if (options.restore.empty()) {

@@ -4,6 +4,7 @@ import base64
 import contextlib
 import http.client
 import pathlib
+import shutil
 import subprocess
 import tempfile
 import unittest
@@ -192,6 +193,33 @@ class DirectoryName(InDirectory):
         for name in ("Ada's data/café#1~", f"{self.directory}/disk #2/store/"):
             with single_node(SERVER, "-data-dir", name):
                 self.assertTrue(pathlib.Path(name, "identity").exists())
+
+
+class Reserve(InDirectory):
+    def setUp(self):
+        super().setUp()
+        self.disk = self.directory / "disk"
+        self.disk.mkdir()
+        mount = ["mount", "-t", "tmpfs", "-o", "size=100m", "raftly-test", self.disk]
+        if subprocess.run(mount, capture_output=True, check=False).returncode != 0:
+            self.skipTest("this user may not mount a file system")
+        self.addCleanup(run, "umount", "--lazy", self.disk)
+        self.flags = "-id=a", f"-data-dir={self.disk}/new/a"
+
+    def test_reserve_that_would_fill_the_disk_is_refused(self):
+        (self.disk / "other").write_bytes(bytes(50 << 20))
+        for mebibytes in (1000, 60, 49):
+            self.assertIn("flag -reserve-mib", self.refusal(*self.flags, f"-reserve-mib={mebibytes}"))
+        self.assertEqual([file.name for file in self.disk.iterdir()], ["other"])
+
+    def test_large_reserve_that_fits_also_restarts_on_a_full_disk(self):
+        for _ in range(2):
+            with single_node(SERVER, *self.flags, "-reserve-mib=60") as node:
+                run(CLIENT, node, "put", "k", "kept")
+        (self.disk / "other").write_bytes(bytes(shutil.disk_usage(self.disk).free))
+        with single_node(SERVER, *self.flags, "-reserve-mib=60") as node:
+            self.assertEqual(ask(node, "GET", "/keys/k?raw"), (200, "kept"))
+        self.assertIn("flag -reserve-mib", self.refusal(*self.flags, "-reserve-mib=1000"))
 
 
 if __name__ == "__main__":

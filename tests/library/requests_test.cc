@@ -45,6 +45,12 @@ TEST_F(Starting, WrongOptionIsNamedAndCreatesNoDirectory) {
   }
 }
 
+TEST_F(Starting, ReserveThatWouldFillTheDiskIsRefused) {
+  options("a").reserve_bytes = UINT64_MAX;
+  EXPECT_TRUE(Fails(TryStart("a"), Code::kResourceExhausted, "reserve_bytes"));
+  EXPECT_TRUE(ReadTree(Path("")).empty());
+}
+
 TEST_F(Starting, DirectoryInUseOrOfAnotherNodeOrApplicationIsRefused) {
   StartCluster({"a"});
   Write("x");

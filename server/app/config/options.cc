@@ -17,6 +17,8 @@
 #include "base/flags.h"
 #include "base/parse_number.h"
 #include "base/secrets.h"
+#include "library/directory.h"
+#include "raft/env/posix_files.h"
 #include "raft/storage/node_id.h"
 #include "server/api/access/allowed_hosts.h"
 #include "server/api/access/tokens.h"
@@ -410,6 +412,12 @@ absl::StatusOr<Options> ParseOptions(const std::vector<std::string>& arguments, 
   if (options.action != Options::Action::kServe) return options;
   if (auto status = ValidateOptions(options); !status.ok()) return LocateFlagError(status, options.flags);
   return options;
+}
+
+absl::Status CheckDiskFlags(const Options& options) {
+  const auto files = NewPosixFileSystem();
+  if (auto status = CheckDirectoryName(*files, options.data_dir); !status.ok()) return status;
+  return CheckReserveFits(*files, options.data_dir, Mebibytes(options.reserve_mib), "flag -reserve-mib");
 }
 
 std::vector<std::string> DefaultAllowedHosts(const Options& options) {

@@ -95,6 +95,9 @@ inline Address OwnGrpcAddress(const Options& options) {
 
 constexpr uint64_t Mebibytes(int n) { return static_cast<uint64_t>(n) << 20; }
 
+// Checks the name of the data directory, and that the reserve fits on its disk.
+absl::Status CheckDiskFlags(const Options& options);
+
 // The host names that clients and peers use for this node by default, in the format of AllowedHosts.
 std::vector<std::string> DefaultAllowedHosts(const Options& options);
 
