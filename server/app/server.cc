@@ -7,8 +7,6 @@
 #include <utility>
 #include <vector>
 
-#include "absl/strings/ascii.h"
-#include "absl/strings/str_cat.h"
 #include "library/randomness.h"
 #include "raft/node/joiner.h"
 #include "raft/state/errors.h"
@@ -99,7 +97,8 @@ class Server::Impl {
 
   absl::Status Start() {
     if (!credentials_.status().ok()) return credentials_.status();
-    if (auto status = ReadJoinToken(); !status.ok()) return status;
+    const absl::StatusOr<std::string> join_token = ReadJoinToken(options_);
+    if (!join_token.ok()) return join_token.status();
     // Bind the HTTP port first, so that a server started twice by mistake fails before it touches the data directory.
     if (auto status = http_.Bind(); !status.ok()) return status;
     LogListening(log_, "clients", options_.http, {http_.bound_address()});
@@ -107,7 +106,7 @@ class Server::Impl {
     api_.Start();
     AwaitLeader();
     if (auto status = http_.Start(); !status.ok()) return status;
-    if (options_.join) Join();
+    if (options_.join) Join(*join_token);
     credentials_.Watch([this](std::shared_ptr<const TokenTable> tokens) { api_.SetTokens(std::move(tokens)); });
     return absl::OkStatus();
   }
@@ -158,16 +157,6 @@ class Server::Impl {
   Time Now() { return environment_.loop().Now(); }
   NodeStatus status() { return replica_.node().status(); }
 
-  absl::Status ReadJoinToken() {
-    if (options_.join_token.path.empty()) return absl::OkStatus();
-    auto token = ReadTlsFile(options_.join_token);
-    if (!token.ok()) return token.status();
-    join_token_ = std::string(absl::StripAsciiWhitespace(*token));
-    if (!join_token_.empty()) return absl::OkStatus();
-    return absl::InvalidArgumentError(
-        absl::StrCat("flag -join-token-file: \"", options_.join_token.path, "\": the file is empty"));
-  }
-
   // Waits until a restarted node knows a leader and has caught up, so that it can answer its first clients. Gives up
   // after kStartupLeaderTimeout, because operators need the HTTP API even if there is no leader.
   void AwaitLeader() {
@@ -180,7 +169,7 @@ class Server::Impl {
       replica_.leaders().Await(replica_.leaders().view().version, Now() + milliseconds(5));
   }
 
-  void Join() {
+  void Join(const std::string& token) {
     // The other cluster would add a node that can never accept its log.
     if (const NodeStatus now = status();
         now.may_vote && now.members->nodes.size() == 1 && now.members->nodes.contains(options_.id)) {
@@ -194,7 +183,7 @@ class Server::Impl {
           {{"data_dir", options_.data_dir}});
     }
     joiner_ = std::make_unique<ClusterJoiner>(
-        options_, status().incarnation, join_token_,
+        options_, status().incarnation, token,
         ClusterJoiner::Dependencies{
             .status = [this] { return status(); },
             .introduce = [this](std::set<NodeId> members) { replica_.node().IntroduceMembers(std::move(members)); },
@@ -206,7 +195,6 @@ class Server::Impl {
   const Options options_;
   const Logger& log_;
   bool stopped_ = false;
-  std::string join_token_;
 
   Credentials credentials_;
   NodeEnvironment environment_;

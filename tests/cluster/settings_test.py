@@ -222,5 +222,24 @@ class Reserve(InDirectory):
         self.assertIn("flag -reserve-mib", self.refusal(*self.flags, "-reserve-mib=1000"))
 
 
+class ChangedConfiguration(InDirectory):
+    def test_health_reports_a_file_that_a_restart_would_refuse(self):
+        config = pathlib.Path("a.conf")
+        right = "id = a\ndata-dir = store\n"
+        config.write_text(right)
+        with single_node("env", "RAFTLY_ELECTION_TIMEOUT=1000", SERVER, "-config=a.conf", "-chaos=false") as node:
+            for text, error in [(right + "log-levle = warn", "a.conf:3: unknown flag"),
+                                (right + "heartbeat = 1000", "must be below -election-timeout"),
+                                (right + "tokens = absent.json", "cannot read the file"),
+                                ("id = b\ndata-dir = store", "belongs to a"),
+                                ("id = a\ndata-dir = ~/store", "the name contains ~")]:
+                config.write_text(text)
+                self.assertTrue(eventually(lambda error=error: error in health(node)), error)
+                self.assertIn("cannot_restart", health(node))
+            # This heartbeat is valid only together with the environment.
+            config.write_text(right + "heartbeat = 200")
+            self.assertTrue(eventually(lambda: "cannot_restart" not in health(node)))
+
+
 if __name__ == "__main__":
     main()

@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <iterator>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "base/net/node_certificate.h"
 #include "raftly/advanced/check.h"
@@ -34,15 +36,32 @@ CertificateReport ReportOf(const TlsFile& file, const CertificateInfo& certifica
           .authority = is_authority ? certificate.subject : ""};
 }
 
-// Watches a file that the server needs only when it starts, so that its loss is noticed before the next start.
-FileWatch::Files NeededToStart(const TlsFile& file) {
-  return {"-" + file.flag, {file.path}, [file]() -> absl::StatusOr<bool> {
-            if (const auto text = ReadTlsFile(file); !text.ok()) return text.status();
-            return false;
-          }};
+std::vector<std::string> PathsOf(const Options& options) {
+  std::vector<std::string> paths = PathsOf(options.tls);
+  std::ranges::copy(PathsOf(options.http_tls), std::back_inserter(paths));
+  paths.insert(paths.end(), {options.tokens.path, options.join_token.path});
+  return paths;
+}
+
+// Returns why a restart would refuse the configuration file as it is now, or the other files that it names.
+absl::Status CheckConfigFile(const Options& running, const Logger& log) {
+  const absl::StatusOr<Options> next = OptionsOfNextStart(running);
+  // The files that are in use have their own watches.
+  if (!next.ok() || PathsOf(*next) == PathsOf(running)) return next.status();
+  const Credentials credentials(*next, log);
+  return credentials.status().ok() ? ReadJoinToken(*next).status() : credentials.status();
 }
 
 }  // namespace
+
+absl::StatusOr<std::string> ReadJoinToken(const Options& options) {
+  absl::StatusOr<std::string> token = ReadTlsFile(options.join_token);
+  if (!token.ok() || options.join_token.path.empty()) return token;
+  absl::StripAsciiWhitespace(&*token);
+  if (!token->empty()) return token;
+  return absl::InvalidArgumentError(
+      absl::StrCat("flag -join-token-file: \"", options.join_token.path, "\": the file is empty"));
+}
 
 Credentials::Credentials(const Options& options, const Logger& log) : options_(options), log_(log) {
   status_ = ReadPeers();
@@ -181,13 +200,19 @@ void Credentials::Watch(std::function<void(std::shared_ptr<const TokenTable>)> o
   if (!options_.tokens.path.empty()) {
     files.push_back({"tokens (-tokens)", {options_.tokens.path}, [this] { return ReloadTokens(); }});
   }
-  const auto config = std::ranges::find(options_.flags.rbegin(), options_.flags.rend(), "config", &FlagValue::name);
-  for (const TlsFile& file :
-       {options_.join_token, TlsFile{"config", config == options_.flags.rend() ? "" : config->value}}) {
+  // The server needs the following files only when it starts. Watch them, so that a fault is noticed before that.
+  const auto watch_for_next_start = [&](const TlsFile& file, const std::function<absl::Status()>& check) {
     // A pipe, such as /dev/stdin, cannot be read a second time.
-    std::error_code error;
-    if (!file.path.empty() && !std::filesystem::is_other(file.path, error)) files.push_back(NeededToStart(file));
-  }
+    if (std::error_code error; file.path.empty() || std::filesystem::is_other(file.path, error)) return;
+    files.push_back({"-" + file.flag, {file.path}, [check]() -> absl::StatusOr<bool> {
+                       if (absl::Status status = check(); !status.ok()) return status;
+                       return false;
+                     }});
+  };
+  watch_for_next_start(options_.join_token, [this] { return ReadJoinToken(options_).status(); });
+  const auto config = std::ranges::find(options_.flags.rbegin(), options_.flags.rend(), "config", &FlagValue::name);
+  if (config != options_.flags.rend())
+    watch_for_next_start({"config", config->value}, [this] { return CheckConfigFile(options_, log_); });
   watch_ = std::make_unique<FileWatch>(std::move(files), log_, [this](std::string error) {
     MutexLock lock(mutex_);
     file_error_ = std::move(error);

@@ -414,6 +414,21 @@ absl::StatusOr<Options> ParseOptions(const std::vector<std::string>& arguments, 
   return options;
 }
 
+absl::StatusOr<Options> OptionsOfNextStart(const Options& running) {
+  std::vector<std::string> arguments;
+  FlagSources sources;
+  for (const auto& [name, value, origin] : running.flags) {
+    if (origin.empty()) arguments.push_back(absl::StrCat("-", name, "=", value));
+    if (origin == VariableOf(name)) sources.variables[origin] = value;
+  }
+  absl::StatusOr<Options> next = ParseOptions(arguments, {}, sources);
+  if (!next.ok()) return next;
+  if (next->id != running.id && next->data_dir == running.data_dir)
+    return LocateFlagError(FlagError("id", next->id, "the data directory belongs to " + running.id), next->flags);
+  if (auto status = CheckDiskFlags(*next); !status.ok()) return status;
+  return next;
+}
+
 absl::Status CheckDiskFlags(const Options& options) {
   const auto files = NewPosixFileSystem();
   if (auto status = CheckDirectoryName(*files, options.data_dir); !status.ok()) return status;

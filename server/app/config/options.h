@@ -95,6 +95,10 @@ inline Address OwnGrpcAddress(const Options& options) {
 
 constexpr uint64_t Mebibytes(int n) { return static_cast<uint64_t>(n) << 20; }
 
+// Reads the configuration file again, with the command line and the environment from which `running` was parsed.
+// Returns the options that a restart would get, or why it would refuse them.
+absl::StatusOr<Options> OptionsOfNextStart(const Options& running);
+
 // Checks the name of the data directory, and that the reserve fits on its disk.
 absl::Status CheckDiskFlags(const Options& options);
 
