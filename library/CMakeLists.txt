@@ -12,5 +12,5 @@ endif()
 add_library(raftly_library STATIC
   backup.cc directory.cc file_watch.cc host.cc leadership_watch.cc logging/node_logger.cc metrics.cc node.cc
   offline.cc open_requests.cc peer_certificates.cc randomness.cc)
-target_link_libraries(raftly_library PUBLIC raftly_raft raftly_logging PRIVATE raftly_grpc raftly_os absl::str_format absl::strings)
+target_link_libraries(raftly_library PUBLIC raftly_raft raftly_logging PRIVATE raftly_grpc raftly_listener raftly_os absl::str_format absl::strings)
 target_compile_definitions(raftly_library PRIVATE RAFTLY_VERSION="${PROJECT_VERSION}")

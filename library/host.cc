@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "base/net/listener.h"
 #include "library/randomness.h"
 #include "raft/env/posix_files.h"
 #include "raft/node/graceful_stop.h"
@@ -47,6 +48,14 @@ std::map<NodeId, Member> MembersOf(const NodeOptions& options) {
   std::map<NodeId, Member> members;
   for (const auto& [id, address] : options.members) members[id].peer_address = address;
   return members;
+}
+
+std::string ListenAddressOf(const NodeOptions& options) {
+  const std::string& own = options.members.at(options.id);
+  std::vector<Address> others;
+  for (const auto& [id, address] : PeersOf(options)) others.push_back(SplitAddress(address));
+  const Address given = SplitAddress(options.listen_address.empty() ? own : options.listen_address);
+  return ToString(ListenAddress(given, SplitAddress(own), others));
 }
 
 void LogListening(const Logger& log, const char* callers, const Address& wanted, const std::vector<Address>& bound) {
@@ -127,9 +136,7 @@ NodeHost::NodeHost(const NodeOptions& options, const Logger& log, std::shared_pt
     return;
   }
   GrpcTransportConfig config{
-      .listen_address = options.listen_address.empty() ? options.members.at(options.id) : options.listen_address,
-      .peers = PeersOf(options),
-      .credentials = std::move(credentials)};
+      .listen_address = options.listen_address, .peers = PeersOf(options), .credentials = std::move(credentials)};
   // A connection with TLS takes four round trips. An election timeout is meant to last ten.
   config.connect_timeout = std::clamp(std::chrono::ceil<std::chrono::milliseconds>(options.election_timeout),
                                       config.connect_timeout, config.acceptor.timeout);

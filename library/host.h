@@ -28,6 +28,8 @@ inline AddressForm AddressFormOf(const NodeOptions& options) {
   return options.transport == nullptr ? AddressForm::kHostAndPort : AddressForm::kOpaque;
 }
 
+// Returns where a node of the library listens. Requires: CheckOptions has accepted `options`, which have no transport.
+std::string ListenAddressOf(const NodeOptions& options);
 // Logs the addresses on which a node listens for `callers`, and warns if the name in `wanted` has led only to loopback.
 void LogListening(const Logger& log, const char* callers, const Address& wanted, const std::vector<Address>& bound);
 // Switches on everything that a cluster needs in production.
@@ -41,6 +43,7 @@ class NodeHost {
   using OnPeerIdentityMismatch = std::function<void(const NodeId& node, const std::string& why)>;
 
   // `credentials` encrypt the connections between nodes, and are null if TLS is off. `log` must outlive the host.
+  // Requires: `options` have a transport or a listen address.
   NodeHost(const NodeOptions& options, const Logger& log, std::shared_ptr<PeerCredentials> credentials,
            OnPeerIdentityMismatch on_identity_mismatch);
   ~NodeHost() { threads_.Stop(); }

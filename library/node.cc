@@ -630,6 +630,7 @@ absl::StatusOr<std::unique_ptr<Node>> Node::Start(NodeOptions options, StateMach
   if (absl::Status status = CheckUnused(machine); !status.ok()) return status;
   absl::StatusOr<std::unique_ptr<PeerCertificates>> certificates = ReadCertificates(options.tls, options.id);
   if (!certificates.ok()) return absl::InvalidArgumentError(certificates.status().message());
+  if (options.transport == nullptr) options.listen_address = ListenAddressOf(options);
   auto node = std::make_unique<RunningNode>(std::move(options), machine, *std::move(certificates));
   if (absl::Status status = node->Open(); !status.ok()) return WithLibraryCall(status);
   MarkUsed(machine);

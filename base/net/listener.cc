@@ -7,6 +7,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <memory>
@@ -88,6 +89,22 @@ int TryBind(const addrinfo& candidate) {
 }
 
 }  // namespace
+
+Address ListenAddress(Address given, const Address& own, const std::vector<Address>& others) {
+  const bool is_local = !others.empty() && StaysOnThisMachine(own) && std::ranges::all_of(others, StaysOnThisMachine);
+  if (!given.host.empty() || !is_local) return given;
+  // "localhost" does not cover an address such as 127.0.0.2.
+  given.host = own.host.starts_with("127.") && own.host != "127.0.0.1" ? own.host : "localhost";
+  return given;
+}
+
+std::vector<std::string> AddressesIfLocalhost(const std::string& host) {
+  if (CanonicalHost(host) != "localhost") return {};
+  const absl::StatusOr<int> ipv6 = BindTo("::1", 0);
+  if (!ipv6.ok()) return {"127.0.0.1"};
+  close(*ipv6);
+  return {"127.0.0.1", "::1"};
+}
 
 absl::StatusOr<int> BindTo(const std::string& host, int port) {
   addrinfo hints{};

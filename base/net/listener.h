@@ -2,12 +2,21 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "base/net/address.h"
 
 namespace raftly {
+
+// Returns where a node listens that was told to listen on `given`, and that others reach at `own`. An address without a
+// host means loopback if the node calls `others`, and the whole cluster is on this machine.
+Address ListenAddress(Address given, const Address& own, const std::vector<Address>& others);
+
+// Returns the addresses of "localhost", whatever /etc/hosts says: that of IPv4, and that of IPv6 if the machine has it.
+// A server must bind them all, or the name could lead to another server too. Returns nothing for any other host.
+std::vector<std::string> AddressesIfLocalhost(const std::string& host);
 
 // Binds the port and returns the non-blocking socket. Until Listen is called, connections are refused. Port 0 picks a
 // free port. An empty host means all interfaces, IPv6 and IPv4. Error messages contain the address and the cause. The

@@ -17,7 +17,7 @@ add_library(raftly_server_lib STATIC
   metrics/http_metrics.cc metrics/integrity_metrics.cc metrics/metrics.cc metrics/node_metrics.cc metrics/process_metrics.cc metrics/prometheus_helpers.cc
   metrics/snapshot_metrics.cc node_environment.cc config/options.cc config/local_address.cc config/memory_size.cc remedy.cc replica_config.cc
   config/credentials.cc server.cc telemetry.cc config/flag_sources.cc config/usage.cc node_reporter.cc metrics/health_metrics.cc)
-target_link_libraries(raftly_server_lib PUBLIC raftly_api raftly_data_dir raftly_library prometheus-cpp::core PRIVATE raftly_base raftly_grpc raftly_json absl::str_format absl::strings)
+target_link_libraries(raftly_server_lib PUBLIC raftly_api raftly_data_dir raftly_library prometheus-cpp::core PRIVATE raftly_base raftly_grpc raftly_json raftly_listener absl::str_format absl::strings)
 target_compile_definitions(raftly_server_lib PRIVATE RAFTLY_VERSION="${PROJECT_VERSION}")
 
 add_executable(raftly-server main.cc)

@@ -180,7 +180,7 @@ absl::Status PrepareDataDirectory(FileSystem& files, const Options& options, con
 }
 
 std::string DashboardUrl(const Options& options) {
-  Address address = options.http;
+  Address address = HttpListenAddress(options);
   if (IsWildcardHost(address.host)) address.host = "localhost";
   return absl::StrCat(options.http_tls.configured() ? "https://" : "http://", ToString(address), "/");
 }
@@ -220,11 +220,15 @@ int Serve(const Options& options) {
   if (auto status = std::async(std::launch::async, [&] { return server.Start(); }).get(); !status.ok())
     return ExplainExit(log, options, status, DescribeRemedy(status, options));
   log.Info("serving", {{"version", Version()},
-                       {"http", ToString(options.http)},
-                       {"grpc", ToString(options.grpc)},
+                       {"http", ToString(HttpListenAddress(options))},
+                       {"grpc", ToString(GrpcListenAddress(options))},
                        {"data_dir", options.data_dir},
                        {"peers", std::to_string(options.peers.size())},
                        {"connections", std::to_string(server.max_connections())}});
+  if (HttpListenAddress(options) != options.http) {
+    log.Info("only this machine can connect, because the cluster is local",
+             {{"to_share", "-http-addr=" + ToString(Address{"0.0.0.0", options.http.port})}});
+  }
   log.Info("dashboard", {{"url", DashboardUrl(options)}});
   int signal = 0;
   while (sigwait(&signals, &signal) == 0 && signal == SIGHUP && !stops_on_hang_up) server.ReloadCredentials();

@@ -10,7 +10,7 @@ NodeOptions NodeOptionsOf(const Options& options) {
                    .directory = options.data_dir,
                    .application = "raftly/kv",  // no user of the library can choose a name with a slash
                    .join = options.join.has_value(),
-                   .listen_address = ToString(options.grpc),
+                   .listen_address = ToString(GrpcListenAddress(options)),
                    .election_timeout = options.timings.election_timeout,
                    .heartbeat = options.timings.heartbeat,
                    .snapshot_log_bytes = Mebibytes(options.snapshot_log_mib),

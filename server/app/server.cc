@@ -82,7 +82,7 @@ class Server::Impl {
         fatal_([this, on_fatal = std::move(on_fatal)](const absl::Status& why) {
           IsStorageLost(why) ? RejectClients() : on_fatal(why);
         }),
-        http_({.listen = options_.http,
+        http_({.listen = HttpListenAddress(options_),
                .headers = {{"Raftly-Node", options_.id}},
                .tls = credentials_.http(),
                .idle_timeout = std::chrono::ceil<milliseconds>(options_.http_idle_timeout)},
@@ -101,7 +101,7 @@ class Server::Impl {
     if (!join_token.ok()) return join_token.status();
     // Bind the HTTP port first, so that a server started twice by mistake fails before it touches the data directory.
     if (auto status = http_.Bind(); !status.ok()) return status;
-    LogListening(log_, "clients", options_.http, {http_.bound_address()});
+    LogListening(log_, "clients", HttpListenAddress(options_), {http_.bound_address()});
     if (auto status = replica_.Start(); !status.ok()) return status;
     api_.Start();
     AwaitLeader();

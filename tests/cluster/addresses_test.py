@@ -1,6 +1,7 @@
 """Tests mistakes with the addresses of members, and the ways in which a second cluster could begin."""
 
 import os
+import socket
 import subprocess
 
 from machines import Machines, addresses, main, peer_flags, request, right_addresses, writes
@@ -9,6 +10,59 @@ from support import eventually, program, run
 PEERS = {i: "-peers=" + ",".join(f"node{j}=10.0.0.{j}:7001" for j in (1, 2, 3) if j != i) for i in (1, 2, 3)}
 USUAL = peer_flags(right_addresses(1, 2, 3))
 HTTP_PEERS = USUAL[1]
+
+
+def accepts(host, port):
+    try:
+        socket.create_connection((host, port)).close()
+        return True
+    except OSError:
+        return False
+
+
+class LocalCluster(Machines):
+    """The nodes run on the test's own machine, whose address in the network is 10.0.0.254."""
+
+    def start_here(self, i, *flags):
+        self.machines[i] = []
+        return self.start(i, f"-grpc-addr=:700{i}", f"-http-addr=:800{i}", *flags)
+
+    def start_two(self, *flags_of_second, one="", two=""):
+        flags = peer_flags({"node1": (f"{one}:7001", f"{one}:8001"), "node2": (f"{two}:7002", f"{two}:8002")})
+        self.start_here(1, *flags)
+        self.start_here(2, *flags, *flags_of_second)
+        self.wait_for(lambda: writes(f"{one or '127.0.0.1'}:8001") and writes(f"{two or '127.0.0.1'}:8002"))
+
+    def test_addresses_without_a_host_mean_loopback(self):
+        self.start_two()
+        self.start_here(3, "-join=localhost:8001")
+        self.wait_for(lambda: writes("127.0.0.1:8003"))
+        has_ipv6 = "::1" in run("ip", "address", "show", "lo")
+        for port in (7001, 8001, 7003, 8003):
+            self.assertEqual([accepts(host, port) for host in ("127.0.0.1", "::1", "10.0.0.254")],
+                             [True, has_ipv6, False], port)
+        self.wait_for(lambda: "0.0.0.0:8001" in self.log(1))
+        self.assertNotIn("other machines can reach", self.log(1))
+
+    def test_wildcard_shares_the_dashboard_with_a_warning(self):
+        self.start_two("-http-addr=0.0.0.0:8002")
+        self.assertTrue(writes("10.0.0.254:8002"))
+        self.assertFalse(accepts("10.0.0.254", 7002))
+        self.assertIn("other machines can reach", self.log(2))
+
+    def test_other_loopback_addresses_work(self):
+        self.start_two(one="127.0.0.2", two="127.0.0.3")
+        self.assertFalse(accepts("10.0.0.254", 8001))
+
+    def test_node_alone_or_with_a_remote_peer_listens_to_the_network(self):
+        self.start_here(1)
+        self.start_here(2, *peer_flags({"node2": ("10.0.0.254:7002", "10.0.0.254:8002"), **right_addresses(3)}))
+        self.wait_for(lambda: all(accepts("10.0.0.254", port) for port in (7001, 8001, 7002, 8002)))
+
+    def test_port_that_is_taken_in_ipv4_only_stops_the_start(self):
+        for port in (7001, 8001):
+            with socket.create_server(("127.0.0.1", port)):
+                self.assertEqual(self.wait_for(self.start_here(1, "-peers=node2=:7002").poll), 75)
 
 
 class Addresses(Machines):

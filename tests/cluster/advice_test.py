@@ -318,8 +318,8 @@ class Advice(Machines):
     def test_several_members_on_loopback(self):
         def start_both():
             for i in (1, 2):
-                self.start(i, f"-grpc-addr=:700{i}", f"-http-addr=:800{i}", "-peers=node1=:7001,node2=:7002",
-                           "-http-peers=node1=:8001,node2=:8002", on=1)
+                self.start(i, f"-grpc-addr=0.0.0.0:700{i}", f"-http-addr=0.0.0.0:800{i}",
+                           "-peers=node1=:7001,node2=:7002", "-http-peers=node1=:8001,node2=:8002", on=1)
             self.wait_for(lambda: writes(1))
 
         start_both()

@@ -3,6 +3,7 @@
 
 #include "base/net/address.h"
 #include "bench/link/slow_link.h"
+#include "library/host.h"
 #include "raft/env/thread_loop.h"
 #include "tests/library/cluster.h"
 #include "tests/support/certificates.h"
@@ -39,6 +40,17 @@ TEST_F(Membership, JoiningNodeWaitsForAddMemberByDefault) {
   EXPECT_EQ(node("a").AddMember("b", address("b"), kTimeout), absl::OkStatus());
   WaitUntilVoter("b");
   EXPECT_EQ(Text("b"), written_);
+}
+
+TEST(ListenAddress, WithoutAHostIsLoopbackOnlyIfAllOfSeveralMembersAreLocal) {
+  const auto of = [](std::map<NodeId, std::string> members, std::string given = "") {
+    return ListenAddressOf({.id = "a", .members = std::move(members), .listen_address = std::move(given)});
+  };
+  EXPECT_EQ(of({{"a", ":1"}, {"b", ":2"}}), "localhost:1");
+  EXPECT_EQ(of({{"a", "127.0.0.1:1"}, {"b", "[::1]:2"}}, ":3"), "localhost:3");
+  EXPECT_EQ(of({{"a", ":1"}, {"b", ":2"}}, "0.0.0.0:1"), "0.0.0.0:1");
+  EXPECT_EQ(of({{"a", "one:1"}, {"b", "two:2"}}, ":1"), ":1");
+  EXPECT_EQ(of({{"a", ":1"}}), ":1");
 }
 
 TEST_F(Membership, JoiningNodeWarnsOfAnAddressThatDoesNotReachIt) {

@@ -56,12 +56,14 @@ absl::Status GrpcAcceptor::Open(const std::string& address) {
     return absl::ResourceExhaustedError(absl::StrCat("cannot listen on ", address, ": no file descriptors are left"));
   // Like gRPC, treat 0.0.0.0 as all interfaces, including those with IPv6.
   std::vector<std::string> ips = {wanted.host == "0.0.0.0" ? "" : wanted.host};
-  if (!ips.front().empty()) ips = SystemLookup(wanted.host).value_or(ips);
+  const std::vector<std::string> loopback = AddressesIfLocalhost(wanted.host);
+  if (!ips.front().empty()) ips = loopback.empty() ? SystemLookup(wanted.host).value_or(ips) : loopback;
   absl::Status first_error;
   std::vector<Address> bound;
   for (const std::string& ip : ips) {
     const absl::StatusOr<int> fd = BindTo(ip, port_);
     first_error.Update(fd.status());
+    if (!fd.ok() && !loopback.empty()) return fd.status();
     if (!fd.ok()) continue;
     listeners_.push_back(*fd);
     port_ = bound.emplace_back(LocalAddress(*fd)).port;

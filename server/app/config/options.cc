@@ -15,6 +15,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "base/flags.h"
+#include "base/net/listener.h"
 #include "base/parse_number.h"
 #include "base/secrets.h"
 #include "library/directory.h"
@@ -277,12 +278,21 @@ absl::Status CheckTls(const std::vector<TlsFile>& files) {
                    absl::StrCat("needs -", missing->flag, " as well"));
 }
 
+// Returns the addresses of the other nodes that the flags name.
+std::vector<Address> OtherNodes(const Options& options) {
+  std::vector<Address> others;
+  if (options.join) others.push_back(options.join->address);
+  for (const auto& [id, address] : options.peers) others.push_back(address);
+  return others;
+}
+
 // Warns if other machines can reach this node without authentication or encryption (docs/security.md).
 void WarnIfUnprotected(Options& options) {
   std::vector<std::string> missing;
-  if (!IsLoopback(options.http.host) && options.tokens.path.empty()) missing.emplace_back("tokens (-tokens)");
-  if (!IsLoopback(options.http.host) && !options.http_tls.configured()) missing.emplace_back("HTTPS (-http-tls-cert)");
-  const bool peers_exposed = (!options.peers.empty() || options.join) && !IsLoopback(options.grpc.host);
+  const bool clients_exposed = !IsLoopback(HttpListenAddress(options).host);
+  if (clients_exposed && options.tokens.path.empty()) missing.emplace_back("tokens (-tokens)");
+  if (clients_exposed && !options.http_tls.configured()) missing.emplace_back("HTTPS (-http-tls-cert)");
+  const bool peers_exposed = (!options.peers.empty() || options.join) && !IsLoopback(GrpcListenAddress(options).host);
   if (peers_exposed && !options.tls.configured()) missing.emplace_back("TLS between nodes (-tls-cert)");
   if (!missing.empty()) {
     options.warnings.push_back(absl::StrCat("other machines can reach this node, but it runs without ",
@@ -412,6 +422,16 @@ absl::StatusOr<Options> ParseOptions(const std::vector<std::string>& arguments, 
   if (options.action != Options::Action::kServe) return options;
   if (auto status = ValidateOptions(options); !status.ok()) return LocateFlagError(status, options.flags);
   return options;
+}
+
+Address GrpcListenAddress(const Options& options) {
+  if (!options.http_peers.contains(options.id)) return options.grpc;
+  return ListenAddress(options.grpc, OwnGrpcAddress(options), OtherNodes(options));
+}
+
+Address HttpListenAddress(const Options& options) {
+  if (!options.http_peers.contains(options.id)) return options.http;
+  return ListenAddress(options.http, options.http_peers.at(options.id), OtherNodes(options));
 }
 
 absl::StatusOr<Options> OptionsOfNextStart(const Options& running) {

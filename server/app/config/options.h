@@ -93,6 +93,10 @@ inline Address OwnGrpcAddress(const Options& options) {
   return own;
 }
 
+// Where the node listens: at -grpc-addr and -http-addr, but on loopback if these have no host and the cluster is local.
+Address GrpcListenAddress(const Options& options);
+Address HttpListenAddress(const Options& options);
+
 constexpr uint64_t Mebibytes(int n) { return static_cast<uint64_t>(n) << 20; }
 
 // Reads the configuration file again, with the command line and the environment from which `running` was parsed.

@@ -130,8 +130,9 @@ Tools (these do not start a node):
   -version                print the version
 
 Flags take one dash or two, "-name value" or "-name=value"; booleans take '='
-only. An empty host means all interfaces in a listen address, and localhost in
-a peer address. Environment variables also set flags: for -data-dir, use
+only. An empty host means localhost in a peer address. In a listen address it
+means all interfaces, unless the other nodes in -peers or -join are all on
+localhost. Environment variables also set flags: for -data-dir, use
 RAFTLY_DATA_DIR. The command line overrides the environment, which overrides
 the -config file.
 

@@ -73,8 +73,7 @@ TEST(Options, ParsesAllowedHostsAndChaos) {
 TEST(Options, PeerWithoutHttpAddressCausesWarning) {
   const auto options = Parse(std::string(kGood) + "-peers node2=:7002 -http-peers node1=:8001");
   ASSERT_TRUE(options.ok()) << options.status();
-  // Expect two warnings: node2 has no HTTP address, and the HTTP API is open to anyone on the network.
-  ASSERT_EQ(options->warnings.size(), 2u);
+  ASSERT_EQ(options->warnings.size(), 1u);
   EXPECT_THAT(options->warnings[0], HasSubstr("node2"));
 }
 
