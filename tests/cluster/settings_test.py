@@ -222,7 +222,12 @@ class Reserve(InDirectory):
         self.assertIn("flag -reserve-mib", self.refusal(*self.flags, "-reserve-mib=1000"))
 
 
-class ChangedConfiguration(InDirectory):
+class ConfigurationFile(InDirectory):
+    def test_every_kind_of_line_end_counts_once(self):
+        for end in ("\n", "\r\n", "\r"):
+            pathlib.Path("a.conf").write_text("\ufeff# a comment\n\nchaos = maybe\n", encoding="utf-8", newline=end)
+            self.assertIn("a.conf:3: flag -chaos", self.refusal("-config=a.conf", "-initial-cluster-state=existing"))
+
     def test_health_reports_a_file_that_a_restart_would_refuse(self):
         config = pathlib.Path("a.conf")
         right = "id = a\ndata-dir = store\n"

@@ -60,7 +60,9 @@ absl::StatusOr<std::vector<FlagValue>> FlagsInFile(const FlagValue& config, cons
   if (!text.ok()) return WithOrigin(config.origin, text.status());
   std::vector<FlagValue> flags;
   int number = 0;
-  for (absl::string_view line : absl::StrSplit(*text, '\n')) {
+  // A lone CR ends a line too. Otherwise the first comment of such a file would hide all of its flags.
+  const std::string lines = absl::StrReplaceAll(*text, {{"\r\n", "\n"}, {"\r", "\n"}});
+  for (absl::string_view line : absl::StrSplit(lines, '\n')) {
     const std::string origin = absl::StrCat(config.value, ":", ++number);
     line = absl::StripAsciiWhitespace(line);
     if (line.empty() || line.front() == '#') continue;
