@@ -496,7 +496,7 @@ Keys:
   import [FILE]           load the output of list -all -json from FILE or
                           standard input; overwrites keys, deletes nothing, is
                           not atomic, keeps the remaining times to live, and
-                          makes keys with a lease permanent
+                          skips keys with a lease
 
 Leases:
   lock NAME [-ttl SECONDS] [-wait SECONDS] [-close] -- COMMAND...

@@ -377,9 +377,9 @@ class Runner {
     if (!count.ok()) return count.status();
     Json json = {{"imported", count->imported}};
     std::string text = absl::StrCat("OK: imported ", count->imported, " keys");
-    if (const size_t leased = count->made_permanent; leased > 0) {
-      json["made_permanent"] = leased;
-      absl::StrAppend(&text, "; ", leased, " of them had a lease and ", leased == 1 ? "is" : "are", " now permanent");
+    if (count->skipped > 0) {
+      json["skipped"] = count->skipped;
+      absl::StrAppend(&text, "; skipped ", count->skipped, " that had a lease");
     }
     PrintLine(command_.json ? Dump(json) : text);
     return absl::OkStatus();

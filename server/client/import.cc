@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -19,12 +20,13 @@ namespace {
 constexpr size_t kKeyLimit = 1 << 10, kValueLimit = 1 << 20, kStepLimit = 128;
 constexpr uint64_t kShortestTtlMs = 1000, kLongestTtlMs = uint64_t{365} * 24 * 3600 * 1000;
 
-absl::StatusOr<client::Step> ReadImportedKey(std::string_view line, ImportCount& count) {
+// Returns nullopt for a key with a lease.
+absl::StatusOr<std::optional<client::Step>> ReadImportedKey(std::string_view line) {
   StrictJsonDocument document(line);
   const JsonObject object = document.object();
   client::Step put{client::Step::Op::kPut, object.Get<std::string>("key"), GetBytes(object, "value")};
   object.Find<uint64_t>("version");  // the key gets a new one
-  const bool had_lease = object.Find<uint64_t>("lease").has_value();
+  const bool has_lease = object.Find<uint64_t>("lease").has_value();
   if (const auto ms = object.Find<uint64_t>("remaining_ms")) {
     if (*ms > kLongestTtlMs) object.Fail("remaining_ms", "is longer than 365 days");
     put.ttl = std::chrono::milliseconds(std::max(*ms, kShortestTtlMs));
@@ -33,9 +35,7 @@ absl::StatusOr<client::Step> ReadImportedKey(std::string_view line, ImportCount&
   if (put.value.size() > kValueLimit)
     object.Fail(object.Has("value") ? "value" : "value_base64", "is longer than 1 MiB");
   if (absl::Status status = document.Finish(); !status.ok()) return status;
-  ++count.imported;
-  if (had_lease && !put.ttl) ++count.made_permanent;
-  return put;
+  return has_lease ? std::nullopt : std::optional(std::move(put));
 }
 
 absl::StatusOr<std::vector<client::Transaction>> ReadBatches(const std::string& lines, ImportCount& count) {
@@ -44,11 +44,14 @@ absl::StatusOr<std::vector<client::Transaction>> ReadBatches(const std::string& 
   for (const absl::string_view line : absl::StrSplit(lines, '\n')) {
     ++number;
     if (absl::StripAsciiWhitespace(line).empty()) continue;
-    absl::StatusOr<client::Step> put = ReadImportedKey({line.data(), line.size()}, count);
-    if (!put.ok()) {
-      const std::string why = absl::StrReplaceAll(put.status().message(), {{"(line 1, ", "("}});
+    auto read = ReadImportedKey({line.data(), line.size()});
+    if (!read.ok()) {
+      const std::string why = absl::StrReplaceAll(read.status().message(), {{"(line 1, ", "("}});
       return absl::InvalidArgumentError(absl::StrCat("line ", number, ": ", why, "; nothing was written"));
     }
+    std::optional<client::Step>& put = *read;
+    ++(put ? count.imported : count.skipped);
+    if (!put) continue;
     const size_t bytes = put->key.size() + put->value.size();
     if (batches.empty() || batches.back().then.size() == kStepLimit || batch_bytes + bytes > kValueLimit) {
       batches.emplace_back();
@@ -67,7 +70,8 @@ absl::StatusOr<ImportCount> ImportKeys(client::Client& client, const std::string
   const auto batches = ReadBatches(lines, count);
   if (!batches.ok()) return batches.status();
   // In a pipeline, empty input usually means that the export has failed.
-  if (batches->empty()) return absl::InvalidArgumentError("the input contains no keys; has the export failed?");
+  if (count.imported + count.skipped == 0)
+    return absl::InvalidArgumentError("the input contains no keys; has the export failed?");
   size_t written = 0;
   for (const client::Transaction& batch : *batches) {
     // A put sends a large value without escapes.

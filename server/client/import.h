@@ -11,12 +11,12 @@ namespace raftly {
 
 struct ImportCount {
   size_t imported = 0;
-  size_t made_permanent = 0;  // the imported keys that had a lease
+  size_t skipped = 0;  // the keys that had a lease
 };
 
 // Checks all of `lines`, and then writes their keys in order, in batches. A key that expires gets its remaining time,
 // or the shortest time to live if that is longer. An error says how many keys were written. Input without any key is an
-// error.
+// error. Skips keys with a lease: they belong to a process, and a copy would outlive it or take its lock away.
 absl::StatusOr<ImportCount> ImportKeys(client::Client& client, const std::string& lines);
 
 }  // namespace raftly

@@ -77,7 +77,7 @@ absl::Status CommandDidNotRun(const absl::Status& why) {
 }
 
 // One key in the queue of a lock. The key with the lowest version holds the lock. A key with neither a lease nor a time
-// to live does not count: a plain put or an import has left it, and it would never go away.
+// to live does not count: a plain put has left it, and it would never go away.
 class QueueEntry {
  public:
   QueueEntry(client::Client& client, const std::string& name, uint64_t lease)

@@ -536,7 +536,7 @@ class ImportTest(CommandTest):
         self.assertEqual(self.finish(self.start("get", key, "-raw")), (0, value))
         self.assertRegex(self.finish(self.start("get", key))[1], r"= <6 bytes of binary data>  \(expires in \d+ min\)\n$")
 
-    def test_export_keeps_the_remaining_time_and_import_counts_the_lost_leases(self):
+    def test_export_keeps_the_remaining_time_and_import_skips_keys_with_a_lease(self):
         lease = self.client.grant_lease(3600)
         for name, options in (("expires", {"ttl": 3600}), ("leased", {"lease": lease}), ("stays", {})):
             self.client.put(f"{self.name}/{name}", "v", **options)
@@ -545,11 +545,20 @@ class ImportTest(CommandTest):
         self.assertEqual(json.loads(self.finish(self.start("get", f"{self.name}/leased", "-json"))[1])["lease"], lease)
         exported = self.finish(self.start("list", self.name, "-json"))[1]
         self.assertEqual(self.finish(self.start("import"), exported),
-                         (0, "OK: imported 3 keys; 1 of them had a lease and is now permanent\n"))
+                         (0, "OK: imported 2 keys; skipped 1 that had a lease\n"))
         expires, leased, stays = self.client.list(self.name).keys
         self.assertAlmostEqual(expires.remaining, 3600, delta=600)
-        self.assertEqual((leased.lease, leased.remaining, stays.remaining), (0, None, None))
-        self.assertEqual(self.finish(self.start("import", "-json"), exported)[1], '{"imported":3,"made_permanent":1}\n')
+        self.assertEqual((leased.lease, stays.remaining), (lease, None))
+        self.client.revoke_lease(lease)
+        self.assertEqual(self.finish(self.start("import", "-json"), exported)[1], '{"imported":2,"skipped":1}\n')
+        self.assertEqual(list(self.stored()), [f"{self.name}/expires", f"{self.name}/stays"])
+
+    def test_held_lock_stays_held_and_an_export_of_only_locks_is_no_error(self):
+        with self.client.lock(self.name, ttl=3600):
+            exported = self.finish(self.start("list", self.name, "-json"))[1]
+            self.assertEqual(self.finish(self.start("import"), exported),
+                             (0, "OK: imported 0 keys; skipped 1 that had a lease\n"))
+            self.assertEqual(self.finish(self.start("list", self.name, "-json"))[1], exported)
 
     def test_key_with_less_than_the_shortest_time_to_live_is_imported_and_expires(self):
         lines = [json.dumps({"key": f"{self.name}/{ms}", "value": "", "remaining_ms": ms}) for ms in (0, 999)]
