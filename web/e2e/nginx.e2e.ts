@@ -2,6 +2,7 @@
 // responses, and in many tabs.
 import { spawn, type ChildProcess } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { connect, createServer, type AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Browser } from "playwright-core";
@@ -19,12 +20,12 @@ let browser: Browser;
 let nginx: ChildProcess;
 let url: string;
 
-// `host` is the header Host that nginx sends to the node.
-function startNginx(port: number, host = "$http_host"): ChildProcess {
+// `host` is the header Host that nginx sends to the node, and `upstream` the address at which it reaches it.
+function startNginx(port: number, host = "$http_host", upstream = new URL(cluster.url()).host): ChildProcess {
   const readme = readFileSync(new URL("../../docker/README.md", import.meta.url), "utf8");
   const example = /```nginx\n(.*?)```/s
     .exec(readme)![1]!
-    .replace(/127\.0\.0\.1:800\d/g, new URL(cluster.url()).host)
+    .replace(/127\.0\.0\.1:800\d/g, upstream)
     .replace("Host $http_host", `Host ${host}`)
     .replace("listen 8080", `listen 127.0.0.1:${port}`);
   const paths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((name) => `${name}_temp_path ${name};`);
@@ -80,6 +81,53 @@ it("passes keys unchanged, and conditions work with the weak ETags of compressed
   await expect(ask("GET", path, { "If-None-Match": etag })).resolves.toHaveProperty("status", 304);
   await expect(ask("PUT", path, { "If-Match": etag }, "new")).resolves.toHaveProperty("status", 200);
   await expect(ask("PUT", path, { "If-Match": etag }, "newer")).resolves.toHaveProperty("status", 412);
+});
+
+// Sends a request through an nginx whose first attempt reaches the node, but loses its response.
+async function askLosingFirstResponse(method: string, path: string, headers = {}, body?: string): Promise<Response> {
+  let losses = 0;
+  const relay = createServer((client) => {
+    const node = connect(Number(new URL(cluster.url()).port), "127.0.0.1");
+    client.on("error", () => node.destroy()).pipe(node);
+    node.on("error", () => client.destroy());
+    node.on("data", (data) => {
+      if (losses > 0) return void client.write(data);
+      losses++;
+      client.destroy();
+    });
+  });
+  await new Promise<void>((resolve) => relay.listen(0, "127.0.0.1", resolve));
+  onTestFinished(() => void relay.close());
+  const [port] = await freePorts(1);
+  const proxy = startNginx(port!, "$http_host", `127.0.0.1:${(relay.address() as AddressInfo).port}`);
+  onTestFinished(() => terminate(proxy, "SIGKILL"));
+  await eventually("nginx answers", async () => (await fetch(`http://127.0.0.1:${port}/`)).status > 0);
+  const response = await fetch(`http://127.0.0.1:${port}/raftly${path}`, {
+    method,
+    headers: { Authorization: `Bearer ${token}`, ...headers },
+    body: body ?? null,
+  });
+  expect(losses).toBe(1);
+  return response;
+}
+
+it("a write that nginx repeats gets its first response", async () => {
+  const put = await askLosingFirstResponse("PUT", "/keys/seat", { "If-None-Match": "*" }, '{"value":"ada"}');
+  expect(put.status).toBe(200);
+  const deletion = await askLosingFirstResponse("DELETE", "/keys/seat", { "If-Match": put.headers.get("ETag") });
+  expect(deletion.status).toBe(200);
+  const headers = { Authorization: `Bearer ${token}` };
+  const grant = await fetch(`${url}/api/leases`, { method: "POST", headers, body: '{"ttl_ms":600000}' });
+  const { id } = (await grant.json()) as { id: number };
+  await expect(askLosingFirstResponse("DELETE", `/api/leases/${id}`)).resolves.toHaveProperty("status", 200);
+});
+
+it("a write keeps the client's idempotency key, and other requests get none", async () => {
+  const headers = { "Idempotency-Key": "own", "If-None-Match": "*" };
+  await expect(ask("PUT", "/keys/own", headers, "v")).resolves.toHaveProperty("status", 200);
+  await expect(ask("PUT", "/keys/own", headers, "v")).resolves.toHaveProperty("status", 200);
+  await expect(ask("PUT", "/keys/own", { "If-None-Match": "*" }, "v")).resolves.toHaveProperty("status", 412);
+  await expect(ask("DELETE", "/api/chaos/rules/absent")).resolves.not.toHaveProperty("status", 400);
 });
 
 it("the dashboard and the lab request nothing outside of the prefix", async () => {
