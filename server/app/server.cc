@@ -85,6 +85,7 @@ class Server::Impl {
         http_({.listen = HttpListenAddress(options_),
                .headers = {{"Raftly-Node", options_.id}},
                .tls = credentials_.http(),
+               .max_memory_bytes = Mebibytes(options_.http_memory_mib),
                .idle_timeout = std::chrono::ceil<milliseconds>(options_.http_idle_timeout)},
               api_.application()) {
     replica_.AddObserver(reporter_);

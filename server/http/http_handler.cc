@@ -43,6 +43,11 @@ void HttpResponder::ContinueOnWorker(Continuation rest) {
   sink->Respond([] { return ErrorResponse(503, "too many requests"); });
 }
 
+void HttpResponder::ContinueWithMemory(size_t bytes, Continuation rest) {
+  const auto sink = std::move(sink_);
+  sink->AwaitMemory(bytes, [sink, run = std::move(rest)]() mutable { run(HttpResponder(sink)); });
+}
+
 std::shared_ptr<const Caller> CurrentCaller() { return current_caller; }
 
 HttpHandler NonBlocking(SyncHttpHandler function) {

@@ -39,6 +39,10 @@ class ResponseSink {
   // Runs `task` on a thread pool of low CPU priority. If the pool cannot accept the task, the calling thread runs it.
   // The task may compute for a long time, but must not wait for the disk or the network.
   virtual void SubmitBackground(Task task) = 0;
+
+  // See HttpResponder::TryReserve and ContinueWithMemory. By default, memory has no limit.
+  virtual bool TryReserve(size_t /*bytes*/) { return true; }
+  virtual void AwaitMemory(size_t /*bytes*/, Task task) { task(); }
 };
 
 // The most data that a handler may parse or encode on the HTTP event loop. More would delay other clients.
@@ -66,6 +70,12 @@ class HttpResponder {
   void ContinueInBackground(Continuation rest);
   // Runs `rest`, which may block, on a worker thread. Responds with 503 instead if the workers are overloaded.
   void ContinueOnWorker(Continuation rest);
+
+  // Counts `bytes` against the server's memory limit until the response is sent, for data that the handler will hold
+  // besides the request. Returns false if there is no room now. Returns true if the request has its memory already.
+  bool TryReserve(size_t bytes) { return sink_->TryReserve(bytes); }
+  // Waits until `bytes` are reserved, and then runs `rest` on the event loop.
+  void ContinueWithMemory(size_t bytes, Continuation rest);
 
  private:
   std::shared_ptr<ResponseSink> sink_;

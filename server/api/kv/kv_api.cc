@@ -144,6 +144,12 @@ void KvApi::Execute(const HttpRequest& request, HttpResponder reply, Batching ba
   if (!parsed.ok()) return reply(Reject(request, parsed.status()));
   const Time deadline = DeadlineOf(request);
   if (service_.Now() >= deadline) return reply(ToErrorResponse(NotExecutedInTime()));
+  // Once a write is proposed, nothing can hold back its result. A request that waits keeps only its body, which counts
+  // already, and is parsed again.
+  const size_t bytes = parsed->write.command.size() + parsed->max_result_bytes;
+  if (bytes > kMaxInlineBytes && !reply.TryReserve(bytes))
+    return reply.ContinueWithMemory(bytes,
+                                    [this, &request](HttpResponder later) { Handle(request, std::move(later)); });
   const auto kv_request = std::make_shared<const KvRequest>(*std::move(parsed));
   if (kv_request->kind == KvRequest::Kind::kReadStale) {
     return SendResult(std::move(reply), kv_request, service_.GetStale(kv_request->key));
@@ -152,6 +158,12 @@ void KvApi::Execute(const HttpRequest& request, HttpResponder reply, Batching ba
     return HandleReadTransaction(kv_request, deadline, std::move(reply), batching);
   auto done = [this, deadline, kv_request, reply = std::move(reply)](std::optional<KvResult> result) mutable {
     if (result) return SendResult(std::move(reply), kv_request, *std::move(result));
+    if (kv_request->is_read()) {
+      // Hundreds of workers may wake up together. They must not all copy a large value at once.
+      return reply.ContinueOnWorker([this, deadline, kv_request](HttpResponder later) {
+        SendResult(std::move(later), kv_request, Retry(*kv_request, deadline));
+      });
+    }
     reply.RunOnWorker(
         [this, deadline, kv_request] { return ToHttpResponse(*kv_request, Retry(*kv_request, deadline)); });
   };

@@ -280,6 +280,18 @@ absl::Status AddIdempotencyKey(const HttpRequest& request, Command& command) {
   return absl::OkStatus();
 }
 
+// The values that a write returns are known only when it is applied, so this assumes the largest ones.
+size_t MaxResultBytes(const Command& command) {
+  if (command.op == Command::Op::kAppend) return kMaxValueBytes;
+  const auto returns_value = [](const Transaction::Step& step) {
+    return step.op == Transaction::Step::Op::kGet || step.op == Transaction::Step::Op::kAppend;
+  };
+  const Transaction& transaction = command.transaction;
+  const bool returns_values =
+      std::ranges::any_of(transaction.then, returns_value) || std::ranges::any_of(transaction.otherwise, returns_value);
+  return returns_values ? kMaxResultBytes : 0;
+}
+
 }  // namespace
 
 void AppendLifetimeFields(std::string& json, LeaseId lease, std::optional<uint64_t> remaining_ms) {
@@ -312,6 +324,7 @@ absl::StatusOr<KvRequest> ParseKvRequest(const HttpRequest& request) {
   if (!write.ok()) return write.status();
   kv_request.write = *std::move(write);
   kv_request.ttl_ms = command->ttl_ms;
+  kv_request.max_result_bytes = MaxResultBytes(*command);
   kv_request.has_idempotency_key = !command->idempotency_key.empty();
   return kv_request;
 }

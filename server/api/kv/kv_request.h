@@ -28,6 +28,7 @@ struct KvRequest {
   Preconditions preconditions = {};                   // set for reads; the condition of a write is part of its command
   uint64_t ttl_ms = 0;                                // for kNewLease: the time to live
   bool has_idempotency_key = false;
+  size_t max_result_bytes = 0;   // for a write that returns values: the most that they can need
   Transaction transaction = {};  // set if `kind` is kReadTransaction
 
   bool is_read() const { return kind != Kind::kWrite; }

@@ -50,11 +50,11 @@ Options DefaultOptionsFor(uint64_t memory) {
   // Limit the data to an eighth of the memory. A starting node needs several times the size of its data, because it
   // reads the whole log. The rest is for caches and requests.
   options.memory_limit_mib = std::max(mib / 8, 1);
-  // With less than 1 GiB of memory, shrink the caches and the log in proportion. The log on disk needs memory too,
-  // because a node reads all of it when it starts.
+  // With less than 1 GiB of memory, shrink the caches, the log and the clients' memory in proportion. The log on disk
+  // needs memory too, because a node reads all of it when it starts.
   constexpr int kAmpleMib = 1024;
-  for (int* size :
-       {&options.log_cache_mib, &options.watch_cache_mib, &options.snapshot_log_mib, &options.keep_log_mib}) {
+  for (int* size : {&options.log_cache_mib, &options.watch_cache_mib, &options.snapshot_log_mib, &options.keep_log_mib,
+                    &options.http_memory_mib}) {
     *size = std::max(*size * std::min(mib, kAmpleMib) / kAmpleMib, 1);
   }
   return options;

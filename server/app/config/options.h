@@ -55,6 +55,7 @@ struct Options {
   int log_cache_mib = DefaultMib(&NodeOptions::log_cache_bytes);
   // Size of the cache of recent key changes. A watching client that reconnects gets the changes it missed from there.
   int watch_cache_mib = 32;
+  int http_memory_mib = 512;  // limit on the memory for HTTP connections, their requests and their results
   uint64_t idempotency_keys = 100'000;
   uint64_t idempotency_minutes = 60;
   // Rate limit for sending a snapshot to a peer, in MiB/s. 0 means 24 MiB/s while clients are writing, and no limit at

@@ -42,6 +42,12 @@ class RecordingSink : public ResponseSink {
     return true;
   }
   void SubmitBackground(Task task) override { background.push_back(std::move(task)); }
+  bool TryReserve(size_t) override { return has_memory; }
+  void AwaitMemory(size_t bytes, Task task) override {
+    awaited_bytes = bytes;
+    has_memory = true;
+    task();
+  }
   void RunTasks() {
     for (; !tasks.empty(); tasks.pop_front()) tasks.front()();
   }
@@ -52,6 +58,8 @@ class RecordingSink : public ResponseSink {
   std::deque<Task> background;
   int wakes = 0;
   bool has_threads = true;
+  bool has_memory = true;
+  size_t awaited_bytes = 0;
 };
 
 class Handlers : public ::testing::Test {
@@ -134,6 +142,27 @@ TEST_F(BackgroundWork, ListsAndLargeResponsesAreEncodedInTheBackground) {
   EXPECT_EQ(TasksFor("POST", "/keys/large", R"({"append":"x"})"), 1);
   consensus_.Reject(absl::AbortedError("the leader has changed"));
   EXPECT_EQ(TasksFor("GET", "/keys"), 1);
+  consensus_.Reject(absl::AbortedError("the leader has changed"));
+  EXPECT_EQ(TasksFor("GET", "/keys/large"), 1);
+}
+
+TEST_F(BackgroundWork, OnlyWritesThatAreLargeOrReturnValuesWaitForMemory) {
+  const auto awaited_by = [&](const std::string& method, const std::string& target, const std::string& body) {
+    sink_->has_memory = false;
+    sink_->awaited_bytes = 0;
+    TasksFor(method, target, body);
+    return sink_->awaited_bytes;
+  };
+  EXPECT_EQ(awaited_by("PUT", "/keys/k", R"({"value":"v"})"), 0u);
+  EXPECT_EQ(awaited_by("POST", "/keys/n", R"({"add":1})"), 0u);
+  EXPECT_EQ(awaited_by("POST", "/api/txn", R"({"then":[{"op":"get","key":"large"}]})"), 0u);
+  EXPECT_EQ(awaited_by("POST", "/api/txn", R"({"then":[{"op":"delete","key":"k"}]})"), 0u);
+  EXPECT_GT(awaited_by("PUT", "/keys/k?raw", large_), large_.size());
+  EXPECT_GT(awaited_by("POST", "/keys/k", R"({"append":"x"})"), kMaxValueBytes);
+  for (const char* body : {R"({"then":[{"op":"append","key":"k","value":"x"}]})",
+                           R"({"then":[{"op":"delete","key":"k"}],"else":[{"op":"get","key":"k"}]})"}) {
+    EXPECT_GT(awaited_by("POST", "/api/txn", body), kMaxResultBytes) << body;
+  }
 }
 
 TEST_F(BackgroundWork, LargeBodiesAreParsedInTheBackground) {

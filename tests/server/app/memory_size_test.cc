@@ -45,6 +45,8 @@ TEST(MemorySize, DataGetsAnEighthAndLogsAndCachesShrinkBelowOneGibibyte) {
   EXPECT_EQ(small.watch_cache_mib, 4);
   EXPECT_EQ(small.snapshot_log_mib, 8);
   EXPECT_EQ(small.keep_log_mib, 2);
+  EXPECT_EQ(small.http_memory_mib, 64);
+  EXPECT_EQ(large.http_memory_mib, 512);
   EXPECT_EQ(large.memory_limit_mib, 1024);
   EXPECT_EQ(large.log_cache_mib, 64);
   EXPECT_EQ(large.watch_cache_mib, 32);

@@ -8,6 +8,7 @@
 #include <chrono>
 #include <future>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -199,6 +200,46 @@ TEST_F(HttpLimits, UncountedChunkIsTakenFromStreamEvenAtMemoryLimit) {
   }
   stream->prepared = true;
   EXPECT_THAT(clients[0]->Until("prepared"), HasSubstr("prepared"));
+}
+
+TEST_F(HttpLimits, HandlersWaitForMemoryAndClientsTakeTurns) {
+  std::atomic<size_t> arrived = 0;
+  std::optional<HttpResponder> first;
+  std::string order;
+  router_.Add("GET", "/reserve", [&](const HttpRequest& request, HttpResponder reply) {
+    if (reply.TryReserve(2 * kMiB)) {
+      EXPECT_FALSE(first) << "only one reservation fits";
+      first = std::move(reply);
+    } else {
+      reply.ContinueWithMemory(2 * kMiB, [&](HttpResponder later) {
+        EXPECT_TRUE(later.TryReserve(2 * kMiB)) << "the request has its memory";
+        order += request.query();
+        later(HttpResponse());
+      });
+    }
+    ++arrived;
+  });
+  Start({.max_memory_bytes = 4 * kMiB});
+  const auto idle = Open(1, kGreedy, "/empty?a");
+  std::vector<Client> clients;
+  for (const char* sender : {"a", "a", "a", "a", "b", "b"}) {
+    clients.emplace_back(Connect(kGreedy))->Send(Head(absl::StrCat("/reserve?", sender), 0));
+    while (arrived < clients.size()) clients.back()->HasData(1ms);
+  }
+  EXPECT_EQ(Status(idle[0], "/empty?a", 100'000), 200) << "other requests neither wait nor lose their connection";
+  (*first)(HttpResponse());
+  for (const Client& client : clients) EXPECT_THAT(client->Until("\r\n\r\n"), HasSubstr("HTTP/1.1 200"));
+  http_->Stop();
+  EXPECT_EQ(order, "ababa");
+}
+
+TEST_F(HttpLimits, UnreadResponsesDoNotStopHandlersThatNeedMemory) {
+  router_.Add("GET", "/reserve", [](const HttpRequest&, HttpResponder reply) {
+    reply.ContinueWithMemory(2 * kMiB, [](HttpResponder later) { later(HttpResponse()); });
+  });
+  Start({.max_memory_bytes = 4 * kMiB});
+  const auto greedy = Open(3, kGreedy, "/copy");
+  EXPECT_EQ(Status(Connect(kModest), "/reserve"), 200);
 }
 
 TEST_F(HttpLimits, ClientsTakeTurnsOnWorkerThreads) {
