@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/escaping.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "chaos/story/narration.h"
@@ -155,7 +156,7 @@ class ClientNarrator {
                  const std::string& about) {
     step.tally = {"a read is answered", "$ reads are answered"};
     const auto words = [](const std::optional<std::string>& value) {
-      return value ? absl::StrCat("\"", Shortened(*value), "\"") : "\"not found\"";
+      return value ? absl::StrCat("\"", absl::Utf8SafeCHexEscape(Shortened(*value)), "\"") : "\"not found\"";
     };
     const std::optional<std::string> value = answer.Find(field::kValue);
     const std::string sentence = absl::StrCat(ResponderOf(call, answer), " answers ", words(value), about);

@@ -147,6 +147,7 @@ TEST(Scenarios, EveryRunWithoutAProtectionWatchesTheWriteThatAReadMisses) {
       ASSERT_NE(mark, std::string::npos) << parts[i];
       const std::string key = told.substr(mark + 1, told.find('=', mark) - mark - 1);
       EXPECT_THAT(story, ::testing::ContainsRegex("for " + key + "[.] [^.]*although the confirmed value"));
+      EXPECT_EQ(story.find('\0'), std::string::npos) << "a damaged value is shown with escapes";
     }
   }
 }
