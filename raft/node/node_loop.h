@@ -1,4 +1,4 @@
-// What the jobs of a node may ask of its event loop. RaftNode::Impl implements this interface, owns the jobs, and
+// The calls that the jobs of a node make to its event loop. RaftNode::Impl implements them, owns the jobs, and
 // passes each of them its inputs. A job has no other way to call back.
 //
 //   job              owns

@@ -87,7 +87,7 @@ absl::StatusOr<std::unique_ptr<LogRepair>> LogRepair::Read(FileSystem& files, co
   searched.follows_base = false;
   if (found->contents.has_skipped_bytes || !found->headerless.empty()) {
     absl::StatusOr<wal::RecoveredLog> again = wal::RecoverLog(files, directory, options, kSearch);
-    // What a search finds must not prevent a repair that does not need it.
+    // The result of a search must not prevent a repair that does not need it.
     if (!again.ok() && !absl::IsDataLoss(again.status())) return again.status();
     if (again.ok()) searched = std::move(again->contents);
   }
