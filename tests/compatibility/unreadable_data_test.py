@@ -12,7 +12,8 @@ import zlib
 
 from support import ROOT, TIMEOUT, free_ports, main, program, run, single_node
 
-import raftly
+# isort: split
+import raftly  # support has put it on the path
 
 GOLDEN = ROOT / "tests/golden"
 SERVER = program("raftly-server")
