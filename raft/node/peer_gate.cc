@@ -12,7 +12,8 @@ PeerGate::PeerGate(const Parts& parts)
       verifier_({.protections = parts.config.core.protections,
                  .members_may_change = parts.config.members_may_change,
                  .call_timeout = parts.config.call_timeout},
-                parts.identity, parts.member_table) {}
+                parts.identity, parts.member_table),
+      admitted_at_(Now()) {}
 
 void PeerGate::IntroduceMembers(std::set<NodeId> members) {
   parts_.environment.loop.Post([this, node = parts_.node.KeepAlive(), ids = std::move(members)]() mutable {
@@ -37,8 +38,7 @@ std::optional<PeerGate::Sender> PeerGate::Admit(NodeLoop::PeerRequest& item, Tim
       return answer(verdict.error);
     case Kind::kStillJoining:
       if (parts_.bootstrap.AsksWhetherEmpty(item.request)) return answer(Reply(IdentifyReply{.is_empty = true}));
-      if (const auto* fetch = std::get_if<FetchEntriesRequest>(&item.request); fetch && fetch->searched_from)
-        return answer(Reply(FetchEntriesReply{.lacks_from = Index{1}}));  // the peer must not wait for our copy
+      if (HoldsUpRepair(item.request, now)) return answer(Reply(FetchEntriesReply{.lacks_from = Index{1}}));
       return answer(absl::UnavailableError(verdict.why));
     case Kind::kNonMember:
       break;
@@ -55,7 +55,15 @@ std::optional<PeerGate::Sender> PeerGate::Admit(NodeLoop::PeerRequest& item, Tim
       return answer(
           PeerRejectedError(core().self() + " knows of an older cluster, so it refuses to bootstrap a new one"));
   }
+  if (verdict.kind == Kind::kMember) admitted_at_ = now;
   return Sender{.is_member = verdict.kind == Kind::kMember, .proven_member = verdict.proven_member};
+}
+
+// A peer that repairs its log must not wait for a copy that this joining node lacks. But this node does not know its
+// cluster yet. So it answers only if no leader is admitting it, because that leader may belong to another cluster.
+bool PeerGate::HoldsUpRepair(const Request& request, Time now) const {
+  const auto* fetch = std::get_if<FetchEntriesRequest>(&request);
+  return fetch != nullptr && fetch->searched_from && now >= admitted_at_ + parts_.config.call_timeout;
 }
 
 void PeerGate::OnMisdirected(const Request& request, const absl::Status& error) {

@@ -74,6 +74,7 @@ class PeerGate {
   bool IsRejectedByLeader() const;
 
  private:
+  bool HoldsUpRepair(const Request& request, Time now) const;
   void OnMisdirected(const Request& request, const absl::Status& error);
   void CheckForClone(NodeLoop::PeerRequest item);
   void AskForPeerInfo(const NodeId& peer, absl::AnyInvocable<void(std::optional<PeerInfo>)> done);
@@ -94,6 +95,7 @@ class PeerGate {
 
   const Parts parts_;
   PeerVerifier verifier_;
+  Time admitted_at_;  // when the latest request of a member arrived; at first, when this node was created
   std::pair<NodeId, std::string> checked_leader_;  // the leader that was checked last, and its address
   std::map<NodeId, Time> check_rejected_at_;
 };

@@ -7,7 +7,7 @@ raftly_test(node_test
           membership/member_table_test.cc incoming_calls_test.cc published_status_test.cc
           membership/proposal_pacer_test.cc waiting_requests_test.cc membership/admission_test.cc
           membership/change_checks_test.cc membership/second_cluster_test.cc fitting_replies_test.cc joiner_test.cc
-          unknown_entry_test.cc
+          unknown_entry_test.cc repair/joining_peer_test.cc
   LIBS raftly_transport raftly_node absl::strings)
 
 # Tests of the classes that make a node's decisions. They link neither the node nor a transport.
