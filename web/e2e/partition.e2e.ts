@@ -1,7 +1,7 @@
 // Cuts the real network between the nodes, without the chaos API, and checks what an operator sees.
 import type { Browser } from "playwright-core";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from "vitest";
-import type { Health } from "../src/api/health";
+import type { Health, History } from "../src/api/health";
 import type { Members } from "../src/api/types";
 import { TestCluster } from "./support/cluster";
 import { Dashboard, launch } from "./support/dashboard";
@@ -72,7 +72,11 @@ it("shows a partition that began and ended before the page was opened", async ()
   for (let i = 0; i < 30; ++i) await cluster.send("PUT", `/keys/k${i}`, { value: "v" }, leader);
   const recorded = async (text: string) =>
     JSON.stringify(await cluster.get("/api/cluster/history", leader)).includes(text);
-  await eventually("the problem is in the history", () => recorded('"kind":"not_acknowledging"'));
+  // The page draws only the problems that its own node has seen, and another node may see this one first.
+  await eventually("the leader has recorded the problem", async () => {
+    const { events } = await cluster.get<History>("/api/cluster/history", leader);
+    return events.some(({ kind, reported_by }) => kind === "not_acknowledging" && reported_by.includes(leader));
+  });
   await eventually("the lag is in the history", () => recorded('"lag":30'));
   cluster.relayTo(follower, "grpc").restore();
   await expect.poll(problemsInApi).toEqual([]);
