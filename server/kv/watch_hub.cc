@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "base/json_bytes.h"
 #include "base/json_writer.h"
+#include "server/kv/store/apply_command.h"
 
 namespace raftly {
 namespace {
@@ -25,12 +26,14 @@ constexpr Duration kWakeCost = std::chrono::microseconds(20);
 // Minimum pause after publishing changes, so that changes are batched when writes are frequent.
 constexpr Duration kMinDelay = std::chrono::milliseconds(1);
 
-std::string EncodeEvent(const Change& change) {
+std::string EncodeEvent(const Change& change, uint64_t clock_ms) {
   std::string text = absl::StrCat("id: ", ToEventId(PositionAfter(change)), "\ndata: {\"op\":\"",
                                   change.value ? "put" : "delete", "\",\"key\":");
   AppendJsonString(text, change.key);
   if (change.value) AppendBytesField(text += ',', "value", change.value->view());
-  absl::StrAppend(&text, ",\"version\":", change.index.value, "}\n\n");
+  absl::StrAppend(&text, ",\"version\":", change.index.value);
+  AppendLifetimeFields(text, change.lease, RemainingMsAt(clock_ms, change.expires_ms));
+  text += "}\n\n";
   return text;
 }
 
@@ -267,21 +270,21 @@ bool WatchHub::Publish(ChangePosition until, Groups& touched, size_t& changes) {
     SkipTo(begin, touched);
     return begin < until;
   }
-  for (const Change& change : batch.changes) Dispatch(change, touched);
+  for (const Change& change : batch.changes) Dispatch(change, batch.clock_ms, touched);
   changes += batch.changes.size();
   published_ = batch.next;
   RetainUnpublished();
   return published_ < until;
 }
 
-void WatchHub::Dispatch(const Change& change, Groups& touched) {
+void WatchHub::Dispatch(const Change& change, uint64_t clock_ms, Groups& touched) {
   Frame frame{PositionBefore(change), PositionAfter(change), nullptr};
   for (const auto& [length, groups] : groups_) {
     if (length > change.key.size()) return;
     const auto found = groups.find(absl::string_view(change.key.data(), length));
     if (found == groups.end()) continue;
     Group& group = *found->second;
-    if (frame.text == nullptr) frame.text = std::make_shared<const std::string>(EncodeEvent(change));
+    if (frame.text == nullptr) frame.text = std::make_shared<const std::string>(EncodeEvent(change, clock_ms));
     group.frames.push_back(frame);
     if (!std::exchange(group.touched, true)) touched.push_back(found->second);
   }
@@ -321,7 +324,7 @@ size_t WatchHub::Watcher::held_bytes() const {
 
 WatchHub::ReadResult WatchHub::Watcher::Next(std::string& out) {
   if (ended_) return ReadResult::kEnd;
-  std::vector<std::shared_ptr<const std::string>> texts;
+  std::vector<Frame> frames;
   ChangePosition next, complete_from;
   absl::Status serves;
   bool report = false;
@@ -330,13 +333,16 @@ WatchHub::ReadResult WatchHub::Watcher::Next(std::string& out) {
     serves = CheckState(hub_.state_, stale_);
     const Group& group = *subscriber_->group;
     complete_from = group.complete_from;
+    // The client has a part of a transaction that the hub has not published in full. If the rest is outside the prefix,
+    // no round would wake this watcher, so it reads the rest from the change log.
+    if (sent_.sub_index > 0 && sent_.index >= hub_.published_.index) complete_from = {sent_.index + 1};
     next = subscriber_->next;
     if (next >= complete_from) {
       auto frame = group.FirstFrameFrom(next);
       for (size_t bytes = 0; frame != group.frames.end() && bytes < kMaxBatchBytes; ++frame) {
         bytes += frame->text->size();
-        texts.push_back(frame->text);
-        sent_ = next = frame->after;
+        frames.push_back(*frame);
+        next = frame->after;
       }
       if (frame == group.frames.end()) {
         next = std::max(next, hub_.published_);
@@ -347,7 +353,12 @@ WatchHub::ReadResult WatchHub::Watcher::Next(std::string& out) {
   }
   if (next < complete_from && serves.ok()) return ReadLog(next, complete_from, out);
   const size_t before = out.size();
-  for (const auto& text : texts) out += *text;
+  for (const Frame& frame : frames) {
+    EndTransactionBefore(frame.at, out);
+    out += *frame.text;
+    sent_ = frame.after;
+  }
+  EndTransactionBefore(next, out);
   if ((report || !serves.ok()) && next > sent_) AppendPosition(out);
   if (!serves.ok()) {
     ended_ = true;
@@ -355,6 +366,12 @@ WatchHub::ReadResult WatchHub::Watcher::Next(std::string& out) {
     absl::StrAppend(&out, "event: unavailable\ndata: ", json, "\n\n");
   }
   return out.size() == before ? ReadResult::kPending : ReadResult::kData;
+}
+
+void WatchHub::Watcher::EndTransactionBefore(ChangePosition position, std::string& out) {
+  if (sent_.sub_index == 0 || position.index <= sent_.index) return;
+  sent_ = {sent_.index + 1};
+  absl::StrAppend(&out, "id: ", ToEventId(sent_), "\n\n");
 }
 
 void WatchHub::Watcher::AppendPosition(std::string& out) {
@@ -374,8 +391,12 @@ WatchHub::ReadResult WatchHub::Watcher::ReadLog(ChangePosition from, ChangePosit
     absl::StrAppend(&out, "event: gone\ndata: ", json, "\n\n");
     return ReadResult::kData;
   }
-  for (const Change& change : batch.changes) out += EncodeEvent(change);
-  if (!batch.changes.empty()) sent_ = PositionAfter(batch.changes.back());
+  for (const Change& change : batch.changes) {
+    EndTransactionBefore(PositionBefore(change), out);
+    out += EncodeEvent(change, batch.clock_ms);
+    sent_ = PositionAfter(change);
+  }
+  EndTransactionBefore(batch.next, out);
   MutexLock lock(hub_.mutex_);
   subscriber_->next = batch.next;
   return ReadResult::kData;

@@ -93,7 +93,7 @@ class WatchHub {
   void Round();
   using Groups = std::vector<std::shared_ptr<Group>>;
   bool Publish(ChangePosition until, Groups& touched, size_t& changes);
-  void Dispatch(const Change& change, Groups& touched) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  void Dispatch(const Change& change, uint64_t clock_ms, Groups& touched) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void SkipTo(ChangePosition begin, Groups& touched) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void DropFramesBefore(ChangePosition position, Group& group) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void RetainUnpublished() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
@@ -153,6 +153,9 @@ class WatchHub::Watcher {
   Watcher(WatchHub& hub, std::shared_ptr<Subscriber> subscriber, bool stale)
       : hub_(hub), subscriber_(std::move(subscriber)), stale_(stale) {}
   ReadResult ReadLog(ChangePosition from, ChangePosition until, std::string& out);
+  // Clients take an id without a dot for the end of a transaction. If the last id had a dot, and `position` lies in a
+  // later log entry, this function appends the missing id.
+  void EndTransactionBefore(ChangePosition position, std::string& out);
 
   WatchHub& hub_;
   const std::shared_ptr<Subscriber> subscriber_;

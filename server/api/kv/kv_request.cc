@@ -294,11 +294,6 @@ size_t MaxResultBytes(const Command& command) {
 
 }  // namespace
 
-void AppendLifetimeFields(std::string& json, LeaseId lease, std::optional<uint64_t> remaining_ms) {
-  if (lease) absl::StrAppend(&json, ",\"lease\":", lease.value);
-  if (remaining_ms) absl::StrAppend(&json, ",\"remaining_ms\":", *remaining_ms);
-}
-
 absl::StatusOr<bool> IsStaleRead(const HttpRequest& request) {
   const auto consistency = QueryParameter(request.query(), "consistency");
   if (!consistency.ok()) return consistency.status();

@@ -43,8 +43,6 @@ absl::StatusOr<bool> IsStaleRead(const HttpRequest& request);
 // The response to an invalid request: 404 for NotFound, 413 for OutOfRange, otherwise 400.
 HttpResponse ToHttpResponse(const absl::Status& error);
 HttpResponse ToHttpResponse(const KvRequest& kv_request, const KvResult& result);
-// Appends those of the fields "lease" and "remaining_ms" that a key has, each after a comma.
-void AppendLifetimeFields(std::string& json, LeaseId lease, std::optional<uint64_t> remaining_ms);
 // The response to GET /api/index.
 HttpResponse RenderIndex(Index index);
 // The response to a request that failed. Requires: `result.code` is not kOk.

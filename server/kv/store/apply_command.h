@@ -2,6 +2,7 @@
 // values, so it can be calculated only when the command's log entry is applied.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <map>
 #include <optional>
@@ -34,6 +35,12 @@ struct VersionedValue {
 // While keys with a time to live exist, one tick advances the replicated clock by at most this much. The first tick
 // after a write also counts time that passed before the write, so the key's deadline includes this much more.
 inline constexpr uint64_t kMaxExpiryTickMs = 1000;
+
+// For how long a key with this deadline will at least still exist. Returns nullopt if it has none.
+inline std::optional<uint64_t> RemainingMsAt(uint64_t clock_ms, uint64_t expires_ms) {
+  if (expires_ms == 0) return std::nullopt;
+  return expires_ms - std::min(expires_ms, clock_ms + kMaxExpiryTickMs);
+}
 
 // The new value of each key that a log entry changes, or nullopt if it deletes the key.
 using Changes = std::map<std::string, std::optional<VersionedValue>>;

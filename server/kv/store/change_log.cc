@@ -40,7 +40,7 @@ absl::StatusOr<ChangePosition> ParseEventId(std::string_view id) {
   return whole ? ChangePosition{Index{*index + 1}} : ChangePosition{Index{*index}, *sub_index};
 }
 
-void ChangeLog::Append(Index at, std::span<Change> changes) {
+void ChangeLog::Append(Index at, std::span<Change> changes, uint64_t clock_ms) {
   uint64_t appended = 0;
   {
     MutexLock lock(mutex_);
@@ -53,6 +53,7 @@ void ChangeLog::Append(Index at, std::span<Change> changes) {
       bounds_.appended += SizeOf(change);
     }
     bounds_.end = {at + 1};
+    clock_ms_ = clock_ms;
     while (MustEvict()) EvictOldest();
     appended = bounds_.appended;
   }
@@ -108,6 +109,7 @@ ChangeLog::Batch ChangeLog::Read(ChangePosition from, ChangePosition until, std:
     batch.gone = true;
     return batch;
   }
+  batch.clock_ms = clock_ms_;
   until = std::min(until, bounds_.end);
   auto next = std::partition_point(changes_.begin(), changes_.end(),
                                    [from](const Change& change) { return PositionBefore(change) < from; });

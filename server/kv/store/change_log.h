@@ -16,6 +16,7 @@
 #include "absl/status/statusor.h"
 #include "base/mutex.h"
 #include "raftly/types.h"
+#include "server/kv/store/lease.h"
 
 namespace raftly {
 
@@ -23,6 +24,8 @@ namespace raftly {
 struct Change {
   std::string key = {};
   std::optional<Bytes> value = {};  // nullopt: the key was deleted
+  LeaseId lease = {};               // see VersionedValue
+  uint64_t expires_ms = 0;
   // Index of the log entry that made the change. ChangeLog::Append fills in `index`, `sub_index` and `last`.
   Index index = {};
   // One log entry can change several keys. This field numbers those changes, starting at 0.
@@ -58,8 +61,8 @@ class ChangeLog {
 
   // Records the key changes made by the Raft log entry at index `at`. `changes` must be sorted by key, and its elements
   // are moved from. Call this for every applied entry, even one that changes no key. Must run on the state machine's
-  // executor.
-  void Append(Index at, std::span<Change> changes);
+  // executor. `clock_ms` is the replicated clock after the entry.
+  void Append(Index at, std::span<Change> changes, uint64_t clock_ms);
   // Deletes all stored changes. Call this after loading a snapshot whose last log index is `at`. A snapshot does not
   // list individual changes, so keeping the older ones would leave a gap in the history.
   void Reset(Index at);
@@ -82,6 +85,7 @@ class ChangeLog {
     bool gone = false;    // some of the requested changes were already evicted, so nothing was read
     ChangePosition next;  // the position from which the next call should read
     std::vector<Change> changes;
+    uint64_t clock_ms = 0;  // the replicated clock when the batch was read
   };
   // Returns the changes between `from` and `until` whose keys begin with `prefix`. Stops early after examining
   // `max_changes` changes or collecting `bytes` bytes of keys and values. Thread-safe.
@@ -97,6 +101,7 @@ class ChangeLog {
   mutable Mutex mutex_;
   std::deque<Change> changes_ ABSL_GUARDED_BY(mutex_);
   size_t bytes_ ABSL_GUARDED_BY(mutex_) = 0;
+  uint64_t clock_ms_ ABSL_GUARDED_BY(mutex_) = 0;
   std::optional<ChangePosition> retained_from_ ABSL_GUARDED_BY(mutex_);
   Bounds bounds_ ABSL_GUARDED_BY(mutex_) = {.begin = {Index{1}}, .end = {Index{1}}};
 };

@@ -28,11 +28,6 @@ bool IsSafeToRepeat(const Command& command) {
          (command.op == Command::Op::kTransaction && IsReadOnly(command.transaction));
 }
 
-std::optional<uint64_t> RemainingMsAt(uint64_t clock_ms, const VersionedValue& found) {
-  if (found.expires_ms == 0) return std::nullopt;
-  return found.expires_ms - std::min(found.expires_ms, clock_ms + kMaxExpiryTickMs);
-}
-
 }  // namespace
 
 // Everything that a snapshot contains.
@@ -324,7 +319,7 @@ void KvStore::Commit(Effects& effects, Index at) {
     state_->keys.Prepare(key, value);
     // Deleting a key that does not exist changes nothing, so watchers are not notified.
     if (!value && state_->keys.Find(key) == nullptr) continue;
-    seen.push_back({.key = key, .value = value ? std::optional(value->value) : std::nullopt});
+    seen.push_back(value ? Change{key, value->value, value->lease, value->expires_ms} : Change{key});
   }
   {
     MutexLock lock(mutex_);
@@ -333,7 +328,7 @@ void KvStore::Commit(Effects& effects, Index at) {
     Publish(at);
   }
   // Notify watchers only after the change, so that a watcher that reads the key finds the new value.
-  changes_.Append(at, seen);
+  changes_.Append(at, seen, state_->clock().now_ms);
 }
 
 void KvStore::Publish(Index applied) {
@@ -361,7 +356,7 @@ std::optional<VersionedValue> KvStore::Find(std::string_view key) const {
 std::optional<uint64_t> KvStore::RemainingMs(const VersionedValue& found) const {
   if (found.expires_ms == 0) return std::nullopt;
   MutexLock lock(mutex_);
-  return RemainingMsAt(stats_.clock_ms, found);
+  return RemainingMsAt(stats_.clock_ms, found.expires_ms);
 }
 
 std::optional<Bytes> KvStore::Get(std::string_view key) const {
@@ -383,7 +378,7 @@ KvStore::Page KvStore::List(std::string_view prefix, std::string_view after, siz
     }
     const VersionedValue& found = next->second.get();
     taken += next->first.size() + found.value.size();
-    page.keys.push_back({std::string(next->first), found, RemainingMsAt(stats_.clock_ms, found)});
+    page.keys.push_back({std::string(next->first), found, RemainingMsAt(stats_.clock_ms, found.expires_ms)});
   }
   return page;
 }

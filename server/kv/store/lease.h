@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -36,6 +37,12 @@ struct LeaseInfo {
 // The response to a grant or a keep-alive.
 inline std::string LeaseJson(LeaseId id, uint64_t ttl_ms) {
   return absl::StrCat(R"({"id":)", id.value, R"(,"ttl_ms":)", ttl_ms, "}");
+}
+
+// Appends those of a key's JSON fields "lease" and "remaining_ms" that are set, each after a comma.
+inline void AppendLifetimeFields(std::string& json, LeaseId lease, std::optional<uint64_t> remaining_ms) {
+  if (lease) absl::StrAppend(&json, ",\"lease\":", lease.value);
+  if (remaining_ms) absl::StrAppend(&json, ",\"remaining_ms\":", *remaining_ms);
 }
 
 }  // namespace raftly

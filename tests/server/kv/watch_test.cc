@@ -143,6 +143,44 @@ TEST_F(WatchTest, WatchResumesWithinATransaction) {
   EXPECT_EQ(Watch("t/", *ParseEventId("0"))->Read(), first + second);
 }
 
+std::vector<std::string> IdsIn(const std::string& text) {
+  const std::regex id("id: (.*)");
+  return {std::sregex_token_iterator(text.begin(), text.end(), id, 1), {}};
+}
+
+TEST_F(WatchTest, TransactionWhoseLastChangeIsOutsideThePrefixEndsWithAnIdAtOnce) {
+  const auto client = Watch("t/");
+  client->ReadAll();
+  for (int i = 0; i < 2; ++i) Transact(R"({"op":"put","key":"t/a","value":"1"},{"op":"put","key":"u","value":"1"})");
+  Pass();
+  EXPECT_THAT(IdsIn(client->ReadAll()), ElementsAre("1.1", "1", "2.1", "2"));
+  client->watcher = nullptr;
+  EXPECT_THAT(IdsIn(Watch("t/", ChangePosition{Index{1}})->ReadAll()), ElementsAre("1.1", "1", "2.1", "2"))
+      << "also from the change log";
+}
+
+TEST_F(WatchTest, TransactionEndsForAResumedWatchBeforeTheHubHasPublishedIt) {
+  const auto other = Watch("other");
+  Transact(R"({"op":"put","key":"t/a","value":"1"},{"op":"put","key":"u","value":"1"})");
+  const auto client = Watch("t/", *ParseEventId("1.1"));
+  std::string opening;
+  client->watcher->AppendPosition(opening);
+  EXPECT_THAT(IdsIn(opening + client->ReadAll()), ElementsAre("1.1", "1"));
+}
+
+TEST_F(WatchTest, EventsShowTheLeaseOrTheTimeThatIsLeftWhenTheyAreSent) {
+  const auto client = Watch("");
+  Apply(EncodeGrant(60'000));
+  Transact(R"({"op":"put","key":"a","value":"1","lease":1},{"op":"put","key":"b","value":"1","ttl_ms":9000})");
+  Pass();
+  const std::string text = client->Read();
+  EXPECT_THAT(text, HasSubstr(R"("key":"a","value":"1","version":2,"lease":1})"));
+  EXPECT_THAT(text, HasSubstr(R"("key":"b","value":"1","version":2,"remaining_ms":9000})"));
+  Apply(EncodeClock(0, 500));
+  Pass();
+  EXPECT_THAT(Watch("b", ChangePosition{Index{1}})->Read(), HasSubstr(R"("remaining_ms":8500})"));
+}
+
 TEST_F(WatchTest, ReconnectedWatcherGetsMissedChanges) {
   for (int i = 1; i <= 5; ++i) Put("k" + std::to_string(i));
   const auto back = Watch("k", *ParseEventId("3"));
@@ -456,7 +494,7 @@ TEST(ChangeLogTest, ReadingStopsAtEachLimit) {
   ChangeLog log(1 << 20);
   for (uint64_t i = 1; i <= 10; ++i) {
     Change change{.key = i % 2 == 0 ? "even" : "odd", .value = Bytes(std::string(10, 'v'))};
-    log.Append(Index{i}, std::span(&change, 1));
+    log.Append(Index{i}, std::span(&change, 1), /*clock_ms=*/0);
   }
   const ChangePosition end = log.bounds().end;
   EXPECT_EQ(end.index, Index{11});
@@ -479,12 +517,12 @@ TEST(ChangeLogTest, ReadingStopsAtEachLimit) {
 TEST(ChangeLogTest, ChangesOfAnEntryAreKeptOrDroppedTogether) {
   ChangeLog log(kSmall);
   std::vector<Change> changes(100, Change{.key = "k", .value = Bytes("v")});
-  log.Append(Index{1}, changes);
+  log.Append(Index{1}, changes, /*clock_ms=*/0);
   EXPECT_EQ(log.bounds().begin, ChangePosition{Index{1}});
-  log.Append(Index{2}, {});
+  log.Append(Index{2}, {}, /*clock_ms=*/0);
   EXPECT_EQ(log.Read({Index{1}}, {Index{9}}, "", 1000, 1000).changes.size(), 100U);
   Change next{.key = "k", .value = Bytes("v")};
-  log.Append(Index{3}, std::span(&next, 1));
+  log.Append(Index{3}, std::span(&next, 1), /*clock_ms=*/0);
   EXPECT_EQ(log.bounds().begin, ChangePosition{Index{2}});
   EXPECT_EQ(log.Read({Index{2}}, {Index{9}}, "", 1000, 1000).changes.size(), 1U);
   EXPECT_TRUE(log.Read({Index{1}, 99}, {Index{9}}, "", 1000, 1000).gone);
