@@ -25,8 +25,8 @@ endforeach()
 add_custom_target(programs ALL DEPENDS ${manuals})
 install(FILES ../CHANGELOG.md ../README.md ../THIRD_PARTY_NOTICES DESTINATION ${CMAKE_INSTALL_DOCDIR}
         COMPONENT manuals)
-install(FILES ../server/client/python/raftly/__init__.py DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME raftly.py
-        COMPONENT manuals)
+install(DIRECTORY ../server/client/python/raftly DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT manuals
+        PATTERN __pycache__ EXCLUDE)
 install(FILES ../LICENSE DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME copyright COMPONENT manuals)
 
 # Only the Debian package contains the component `debian`.

@@ -40,8 +40,10 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <stop_token>
 #include <string>
 #include <vector>
@@ -187,6 +189,26 @@ struct Change {
   std::string key = {};
   std::string value = {};  // the key's new value; empty if `deleted`
   uint64_t version = 0;
+  uint64_t lease = 0;  // see KeyValue
+  std::optional<std::chrono::milliseconds> remaining = {};
+};
+
+struct FollowOptions {
+  std::string prefix = {};
+  int limit = 1000;    // maximum number of keys that one request reads; lower it if the link is slow
+  bool values = true;  // if false, the values in the map are empty
+  // The client begins again if it misses changes while it reads the keys. If set, Follow fails after this many
+  // restarts.
+  std::optional<int> max_restarts = {};
+};
+
+// All keys with a prefix, exactly as the store had them at one log index; see Client::Follow.
+struct PrefixCopy {
+  // KeyValue::remaining counts from when the client received the key.
+  std::map<std::string, KeyValue, std::less<>> keys = {};
+  uint64_t index = 0;
+  std::set<std::string> changed = {};  // the keys that were written or deleted since the previous call; at first, all
+  absl::Status error = {};             // if not Ok, the client has lost contact, and `keys` may be outdated
 };
 
 // A lease that a thread keeps alive while this object exists; see Client::HoldLease. It is thread-safe.
@@ -218,7 +240,7 @@ class HeldLease {
 };
 
 // A thread-safe client for a cluster; see the top of this file. Every call returns by its deadline, except for the
-// long-running Watch. After fork(), parent and child may both use the client, and destroy it.
+// long-running Watch and Follow. After fork(), parent and child may both use the client, and destroy it.
 class Client {
  public:
   // Creates a client without connecting to any node. Returns InvalidArgument if `options.endpoints` or
@@ -238,7 +260,7 @@ class Client {
   absl::StatusOr<VersionedValue> Add(const std::string& key, int64_t delta, const WriteOptions& options = {});
   absl::StatusOr<VersionedValue> Append(const std::string& key, const std::string& bytes,
                                         const WriteOptions& options = {});
-  absl::StatusOr<Page> List(const ListOptions& options);
+  absl::StatusOr<Page> List(const ListOptions& options, const std::stop_token& stop = {});
   // Executes a transaction. Its conditions and leases are part of `transaction`, not of `options`.
   absl::StatusOr<TransactionResult> Transact(const Transaction& transaction, const WriteOptions& options = {});
   // Like Transact, but takes and returns raw JSON in the format of POST /api/txn.
@@ -264,10 +286,20 @@ class Client {
   // - Cancelled when `stop` is used,
   // - Unavailable when no node that is up to date has served the watch for as long as ClientOptions::deadline,
   // - OutOfRange when no reachable node stores the requested changes any more; the error names the oldest index.
-  //
-  // To keep an up-to-date copy of all keys, read them with List, and then watch from the first page's Page::index + 1.
   absl::Status Watch(const WatchOptions& options, const std::function<bool(const Change&)>& on_change,
                      const std::stop_token& stop = {});
+  // Keeps a copy of all keys with a prefix. Calls `on_copy` on this thread with the first copy, and after each change
+  // or transaction. The copy is updated in place, so it is valid only during that call.
+  //
+  // If the client misses changes, for example after a restore, it reads all keys again and reports the difference. If
+  // no node has served it for as long as ClientOptions::deadline, it reports the last copy with PrefixCopy::error, and
+  // keeps trying. It calls `on_copy` again when it has contact. Returns
+  // - Ok when `on_copy` returns false,
+  // - Cancelled when `stop` is used,
+  // - Unavailable when the cluster is unavailable before the first copy,
+  // - errors that no retry would cure, such as PermissionDenied.
+  absl::Status Follow(const FollowOptions& options, const std::function<bool(const PrefixCopy&)>& on_copy,
+                      const std::stop_token& stop = {});
 
  private:
   friend class HeldLease::Impl;

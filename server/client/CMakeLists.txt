@@ -1,5 +1,5 @@
 # The client library. It does not depend on the Raft code.
-add_library(raftly_client STATIC responses.cc endpoints.cc fork.cc held_lease.cc raftly_client.cc watch.cc sse_parser.cc)
+add_library(raftly_client STATIC responses.cc cutoff.cc endpoints.cc follow.cc fork.cc held_lease.cc raftly_client.cc watch.cc sse_parser.cc)
 target_link_libraries(raftly_client PUBLIC raftly_options absl::status absl::statusor
                                     PRIVATE raftly_http_client raftly_json absl::cord absl::strings Threads::Threads)
 

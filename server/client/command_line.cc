@@ -486,7 +486,8 @@ Keys:
   append KEY TEXT         append TEXT to a value; same conditions as put
   list [PREFIX] [-limit N] [-after KEY] [-values=false] [-all] [-stale]
                           list keys in byte order: N (default 100), or all in
-                          pages of N (default 1000)
+                          pages of N (default 1000); -all prints the keys of one
+                          log index, except with -stale or -after
   watch [PREFIX] [-from INDEX] [-last-id ID] [-stale]
                           print a line for each new change until Ctrl-C; starts
                           now, at INDEX, or after the change ID (-json prints

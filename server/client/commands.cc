@@ -36,6 +36,7 @@ namespace {
 
 using Verb = ClientCommand::Verb;
 
+constexpr int kMaxListRestarts = 3;
 constexpr int kDeleteBatchKeys = 100;  // a transaction may have 128 steps
 
 absl::StatusOr<std::string> TokenOf(const ClientCommand& command) {
@@ -103,7 +104,8 @@ std::string ToText(const client::TransactionResult& result) {
 
 std::string JsonLine(const client::Change& change) {
   return JoinObjects(Dump({{"id", change.id}, {"op", change.deleted ? "delete" : "put"}}),
-                     JsonLine({change.key, change.value, change.version}, /*with_value=*/!change.deleted));
+                     JsonLine({change.key, change.value, change.version, change.lease, change.remaining},
+                              /*with_value=*/!change.deleted));
 }
 
 std::string ToText(const client::Change& change) {
@@ -340,18 +342,27 @@ class Runner {
     return absl::OkStatus();
   }
 
+  void PrintKey(const client::KeyValue& found) {
+    PrintLine(command_.json ? JsonLine(found, command_.values) : command_.values ? ToText(found) : found.key);
+  }
+
   absl::Status List(client::Client& client) {
     client::ListOptions options{.prefix = command_.key,
                                 .after = command_.after,
                                 .limit = command_.limit.value_or(command_.all ? 1000 : 100),
                                 .values = command_.values,
                                 .stale = command_.stale};
+    if (command_.all && !options.stale && options.after.empty()) {
+      return client.Follow({options.prefix, options.limit, options.values, kMaxListRestarts},
+                           [this](const client::PrefixCopy& copy) {
+                             for (const auto& [key, found] : copy.keys) PrintKey(found);
+                             return false;
+                           });
+    }
     while (true) {
       const auto page = client.List(options);
       if (!page.ok()) return page.status();
-      for (const client::KeyValue& found : page->keys) {
-        PrintLine(command_.json ? JsonLine(found, command_.values) : command_.values ? ToText(found) : found.key);
-      }
+      for (const client::KeyValue& found : page->keys) PrintKey(found);
       if (!page->next) return absl::OkStatus();
       if (!command_.all) {
         const std::string& last = *page->next;

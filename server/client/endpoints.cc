@@ -14,6 +14,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "base/parse_number.h"
+#include "server/client/cutoff.h"
 #include "server/client/responses.h"
 #include "server/http/client/connect_error.h"
 #include "server/http/client/http_client.h"
@@ -161,7 +162,8 @@ Endpoints::~Endpoints() = default;
 size_t Endpoints::size() const { return endpoints_.size(); }
 const Endpoint& Endpoints::at(size_t index) const { return endpoints_[index].endpoint; }
 
-absl::StatusOr<Response> Endpoints::Send(const Request& request, Clock::time_point deadline, bool is_retry) {
+absl::StatusOr<Response> Endpoints::Send(const Request& request, Clock::time_point deadline, bool is_retry,
+                                         const std::stop_token& stop) {
   using Verdict = Attempt::Verdict;
   const Clock::time_point begin = Clock::now();
   const bool read = request.idempotency_key.empty() && !request.at_most_once;
@@ -170,8 +172,8 @@ absl::StatusOr<Response> Endpoints::Send(const Request& request, Clock::time_poi
   std::string why = "every endpoint is in back-off until after the deadline";
   std::string answered;  // a server's latest answer, which says more than the silence of another server
   std::string doubt;     // why the latest attempt that may have been executed has failed
-  while (const auto index = Next(deadline)) {
-    Attempt attempt = TryEndpoint(*index, request, AttemptTimeout(deadline, request.at_most_once));
+  while (const auto index = Next(deadline, stop)) {
+    Attempt attempt = TryEndpoint(*index, request, AttemptTimeout(deadline, request.at_most_once), deadline, stop);
     why = std::move(attempt.why);
     if (attempt.answer.status != 0) answered = why;
     switch (attempt.verdict) {
@@ -315,7 +317,8 @@ void Endpoints::ReportFailure(size_t index, Clock::duration backoff) {
 
 // ---- One attempt ---------------------------------------------------------------------------------------------------
 
-Endpoints::Attempt Endpoints::TryEndpoint(size_t index, const Request& request, Clock::duration timeout) {
+Endpoints::Attempt Endpoints::TryEndpoint(size_t index, const Request& request, Clock::duration timeout,
+                                          Clock::time_point deadline, const std::stop_token& stop) {
   using Verdict = Attempt::Verdict;
   const SigpipeBlocker no_sigpipe;
   auto client = Acquire(index);
@@ -323,7 +326,8 @@ Endpoints::Attempt Endpoints::TryEndpoint(size_t index, const Request& request, 
   SetConnectTimeout(*client, std::chrono::ceil<std::chrono::microseconds>(connect));
   client->set_read_timeout(std::chrono::ceil<std::chrono::microseconds>(timeout));
   client->set_write_timeout(std::chrono::ceil<std::chrono::microseconds>(timeout));
-  auto result = SendOnce(*client, ToHttplib(request, Clock::now() + timeout));
+  const Clock::time_point end = Clock::now() + timeout;
+  auto result = Cutoff(*client, std::max(end, deadline), stop).Check(SendOnce(*client, ToHttplib(request, end)));
   if (!IsConnectError(result.error())) ReportContact();
   if (!result) {
     const bool distrust = IsUntrustedCertificate(result.error());

@@ -92,7 +92,8 @@ class Endpoints {
   // earlier if a retry would be unsafe or useless. After giving up, returns DeadlineExceeded if the request is a write
   // that may have been executed, and Unavailable otherwise.
   // `is_retry` says that an earlier call may already have executed the request.
-  absl::StatusOr<Response> Send(const Request& request, Clock::time_point deadline, bool is_retry = false);
+  absl::StatusOr<Response> Send(const Request& request, Clock::time_point deadline, bool is_retry = false,
+                                const std::stop_token& stop = {});
   // Like Send, but first appends a recent log index to the request's idempotency key, unless the key has one.
   // With that index, the cluster refuses an attempt that arrives after it has dropped the write's record. Returns the
   // response 410 only if the key had an index already.
@@ -134,7 +135,9 @@ class Endpoints {
     std::string why = {};
   };
 
-  Attempt TryEndpoint(size_t index, const Request& request, Clock::duration timeout);
+  // Connecting and sending over a slow link may take longer than `timeout`, until `deadline`.
+  Attempt TryEndpoint(size_t index, const Request& request, Clock::duration timeout, Clock::time_point deadline = {},
+                      const std::stop_token& stop = {});
   // Returns the index from the latest response that had one, or nullopt if that is too long ago.
   std::optional<uint64_t> RecentIndex() const;
   std::unique_ptr<httplib::Client> Acquire(size_t index);

@@ -7,15 +7,14 @@
 namespace raftly::client {
 namespace {
 
-Mutex fork_safe_mutex;
 // How many forks lie between the start of the program and this process. It changes only while there is one thread.
 uint64_t fork_generation = 0;
 
-void BeforeFork() ABSL_NO_THREAD_SAFETY_ANALYSIS { fork_safe_mutex.Lock(); }
-void AfterForkInParent() ABSL_NO_THREAD_SAFETY_ANALYSIS { fork_safe_mutex.Unlock(); }
+void BeforeFork() ABSL_NO_THREAD_SAFETY_ANALYSIS { ForkSafeMutex().Lock(); }
+void AfterForkInParent() ABSL_NO_THREAD_SAFETY_ANALYSIS { ForkSafeMutex().Unlock(); }
 void AfterForkInChild() ABSL_NO_THREAD_SAFETY_ANALYSIS {
   ++fork_generation;
-  fork_safe_mutex.Unlock();
+  ForkSafeMutex().Unlock();
 }
 
 [[maybe_unused]] const int kForkHandlersInstalled = pthread_atfork(BeforeFork, AfterForkInParent, AfterForkInChild);
@@ -26,7 +25,10 @@ Origin::Origin() : generation_(fork_generation) {}
 
 bool Origin::inherited() const { return generation_ != fork_generation; }
 
-Mutex& ForkSafeMutex() { return fork_safe_mutex; }
+Mutex& ForkSafeMutex() {
+  static auto* const mutex = new Mutex;  // never destroyed, because the thread of Cutoff may outlive main()
+  return *mutex;
+}
 
 void DetachSocket(int socket) {
   const int null = open("/dev/null", O_RDWR | O_CLOEXEC);

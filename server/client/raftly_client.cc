@@ -151,13 +151,14 @@ absl::StatusOr<VersionedValue> Client::Append(const std::string& key, const std:
   return ValueFromResponse(Perform(*endpoints_, Write("POST", key, body, options), options, deadline_));
 }
 
-absl::StatusOr<Page> Client::List(const ListOptions& options) {
+absl::StatusOr<Page> Client::List(const ListOptions& options, const std::stop_token& stop) {
   Request request{.target = absl::StrCat("/keys?limit=", options.limit)};
   if (!options.prefix.empty()) absl::StrAppend(&request.target, "&prefix=", PercentEncode(options.prefix));
   if (!options.after.empty()) absl::StrAppend(&request.target, "&after=", PercentEncode(options.after));
   if (!options.values) request.target += "&values=false";
   if (options.stale) request.target += "&consistency=stale";
-  const auto answer = endpoints_->Send(request, Clock::now() + deadline_);
+  const auto answer = endpoints_->Send(request, Clock::now() + deadline_, /*is_retry=*/false, stop);
+  if (stop.stop_requested()) return absl::CancelledError("the call was stopped");
   if (!answer.ok()) return answer.status();
   if (answer->status != 200) return Rejected(*answer);
   return ReadPage(answer->body);

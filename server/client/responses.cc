@@ -164,11 +164,9 @@ absl::StatusOr<Lease> ReadLease(const std::string& body) {
 absl::StatusOr<Change> ReadChange(const std::string& id, const std::string& data) {
   JsonDocument document(data);
   const JsonObject object = document.object();
-  return Checked(document, Change{.id = id,
-                                  .deleted = object.Get<std::string>("op") == "delete",
-                                  .key = object.Get<std::string>("key"),
-                                  .value = FindBytes(object, "value").value_or(""),
-                                  .version = Version(object, "version")});
+  auto [key, value, version, lease, remaining] = KeyValueOf(object);
+  const bool deleted = object.Get<std::string>("op") == "delete";
+  return Checked(document, Change{id, deleted, std::move(key), std::move(value), version, lease, remaining});
 }
 
 std::string LifetimeFields(uint64_t lease, std::optional<std::chrono::milliseconds> ttl) {

@@ -1,14 +1,17 @@
-// Implements Client::Watch. If the connection breaks, the watch continues at the same position with another server.
+// If the connection of a watch breaks, the watch continues at the same position with another server.
+#include "server/client/watch.h"
+
 #include <httplib.h>
 
 #include <algorithm>
 #include <map>
 #include <set>
 #include <string>
-#include <thread>
+#include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "raftly/client.h"
+#include "server/client/cutoff.h"
 #include "server/client/endpoints.h"
 #include "server/client/fork.h"
 #include "server/client/responses.h"
@@ -26,22 +29,15 @@ constexpr size_t kMaxErrorBytes = 4096;
 class Stream {
  public:
   // The stream writes the id of each event to `last_id`, so that the watch can resume there on a new connection.
-  Stream(std::string& last_id, const std::function<bool(const Change&)>& on_change)
-      : last_id_(last_id), on_change_(on_change) {}
+  Stream(std::string& last_id, const OnWatchEvent& on_event) : last_id_(last_id), on_event_(on_event) {}
 
   // Receives changes until the stream ends, and returns why it ended. After Unavailable or OutOfRange, the caller can
   // try to continue the watch on another server. The first event must arrive within `timeout`.
   absl::Status Run(httplib::Client& client, const std::string& target, Clock::duration timeout,
                    const std::stop_token& stop) {
-    const std::stop_callback closing(stop, [&] {
-      if (!origin_.inherited()) client.stop();
-    });
-    // Servers send an event at least every five seconds. httplib cannot change its read timeout during a response, so a
-    // thread enforces the timeout for the first event, which may be shorter.
+    // Servers send an event at least every five seconds. Only the first one has a deadline, which may be shorter.
     client.set_read_timeout(kMaxAttemptTimeout);
-    first_event_timer_ = std::jthread([&client, end = Clock::now() + timeout](const std::stop_token& cancelled) {
-      if (SleepUntil(end, cancelled)) client.stop();
-    });
+    cutoff_.emplace(client, Clock::now() + timeout, stop);
     const auto on_head = [&](const httplib::Response& response) {
       if (!ComesFromRaftly(response)) {
         foreign_status_ = response.status;
@@ -53,18 +49,18 @@ class Stream {
     };
     std::optional<SigpipeBlocker> no_sigpipe(std::in_place);
     const auto on_data = [&](const char* data, size_t size) {
-      no_sigpipe.reset();  // `on_change_` is the program's own code
+      no_sigpipe.reset();  // `on_event_` is the program's own code
       const bool more = !stop.stop_requested() && Take({data, size});
       no_sigpipe.emplace();
       if (!origin_.inherited()) return more;
-      // `on_change_` has forked, and this is the child. It would take changes away from the parent, so it reconnects.
+      // `on_event_` has forked, and this is the child. It would take changes away from the parent, so it reconnects.
       DetachSocket(client.socket());
       return false;
     };
     httplib::Headers headers;
     if (!last_id_.empty()) headers.emplace("Last-Event-ID", last_id_);
-    const auto result = client.Get(target, headers, on_head, on_data);
-    first_event_timer_ = {};
+    const auto result = cutoff_->Check(client.Get(target, headers, on_head, on_data));
+    cutoff_.reset();
     if (stop.stop_requested()) return absl::CancelledError("the watch was stopped");
     if (!end_.ok() || finished_) return end_;
     if (answer_.status == 429 || answer_.status >= 500) return absl::UnavailableError(Describe(answer_));
@@ -96,21 +92,22 @@ class Stream {
     if (finished_) return absl::OkStatus();
     // An event with a name says why this server cannot continue. Another server may be able to.
     if (!event.name.empty()) return absl::UnavailableError("the server ended the stream: " + event.data);
-    served_ = true;
-    first_event_timer_ = {};  // joins the thread now, because `on_change_` may fork
+    if (!std::exchange(served_, true)) cutoff_->RemoveDeadline();
+    std::optional<Change> change;
     if (!event.data.empty()) {
-      const auto change = ReadChange(event.id, event.data);
-      if (!change.ok()) return change.status();
+      auto parsed = ReadChange(event.id, event.data);
+      if (!parsed.ok()) return parsed.status();
+      change = *std::move(parsed);
       received_changes_ = true;
-      finished_ = !on_change_(*change);
     }
+    finished_ = !on_event_(event.id, std::move(change));
     // Remember where to resume after a reconnect, even if this event carries no change.
     if (!event.id.empty()) last_id_ = event.id;
     return absl::OkStatus();
   }
 
   std::string& last_id_;
-  const std::function<bool(const Change&)>& on_change_;
+  const OnWatchEvent& on_event_;
   const Origin origin_;
   SseParser parser_;
   int foreign_status_ = 0;
@@ -118,7 +115,7 @@ class Stream {
   absl::Status end_;
   httplib::Error error_ = httplib::Error::Success;
   Clock::duration retry_after_ = {};
-  std::jthread first_event_timer_;
+  std::optional<Cutoff> cutoff_;
   bool served_ = false;
   bool received_changes_ = false;
   bool finished_ = false;
@@ -128,6 +125,14 @@ class Stream {
 
 absl::Status Client::Watch(const WatchOptions& options, const std::function<bool(const Change&)>& on_change,
                            const std::stop_token& stop) {
+  const auto on_event = [&](const std::string&, const std::optional<Change>& change) {
+    return !change || on_change(*change);
+  };
+  return WatchEvents(*endpoints_, deadline_, options, IfGone::kWaitForOtherNodes, on_event, stop);
+}
+
+absl::Status WatchEvents(Endpoints& endpoints, std::chrono::milliseconds deadline, const WatchOptions& options,
+                         IfGone if_gone, const OnWatchEvent& on_event, const std::stop_token& stop) {
   std::string target = "/api/watch?prefix=" + PercentEncode(options.prefix);
   if (options.from) absl::StrAppend(&target, "&from=", *options.from);
   if (options.stale) target += "&consistency=stale";
@@ -136,30 +141,34 @@ absl::Status Client::Watch(const WatchOptions& options, const std::function<bool
   std::string refusal;                  // says more than the silence of another server
   std::map<size_t, absl::Status> gone;  // the endpoints that no longer store the changes that we need
   std::set<size_t> distrusted;
-  Clock::time_point give_up = Clock::now() + deadline_;
-  while (const auto index = endpoints_->Next(give_up, stop)) {
-    const auto connection = endpoints_->Connect(*index);
-    const Clock::duration timeout = endpoints_->AttemptTimeout(give_up);
+  std::set<size_t> failed;  // since a server last served the watch
+  Clock::time_point give_up = Clock::now() + deadline;
+  while (const auto index = endpoints.Next(give_up, stop)) {
+    const auto connection = endpoints.Connect(*index);
+    const Clock::duration timeout = endpoints.AttemptTimeout(give_up);
     SetConnectTimeout(*connection,
-                      std::chrono::ceil<std::chrono::microseconds>(std::min(timeout, endpoints_->ConnectTimeout())));
-    Stream stream(last_id, on_change);
+                      std::chrono::ceil<std::chrono::microseconds>(std::min(timeout, endpoints.ConnectTimeout())));
+    Stream stream(last_id, on_event);
     absl::Status end = stream.Run(*connection, target, timeout, stop);
     if (!absl::IsUnavailable(end) && !absl::IsOutOfRange(end)) return end;
     const httplib::Error error = stream.error();
-    why = error == httplib::Error::Success ? std::string(end.message()) : endpoints_->Explain(*index, error);
-    if (stream.foreign_status() != 0) why = endpoints_->ExplainForeign(*index, stream.foreign_status());
-    if (!IsConnectError(error)) endpoints_->ReportContact();
+    why = error == httplib::Error::Success ? std::string(end.message()) : endpoints.Explain(*index, error);
+    if (stream.foreign_status() != 0) why = endpoints.ExplainForeign(*index, stream.foreign_status());
+    if (!IsConnectError(error)) endpoints.ReportContact();
+    failed.insert(*index);
     if (stream.served()) {
-      give_up = Clock::now() + deadline_;
+      failed.clear();
+      give_up = Clock::now() + deadline;
       gone.clear();
       refusal.clear();
     }
     if (stream.refused()) refusal = why;
-    if (stream.received_changes()) endpoints_->ReportSuccess(*index);
-    endpoints_->ReportFailure(*index, stream.retry_after());
+    if (stream.received_changes()) endpoints.ReportSuccess(*index);
+    endpoints.ReportFailure(*index, stream.retry_after());
     if (absl::IsOutOfRange(end)) gone[*index] = std::move(end);
     if (IsUntrustedCertificate(error)) distrusted.insert(*index);
-    if (gone.size() == endpoints_->size() || distrusted.size() == endpoints_->size()) break;
+    if (gone.size() == endpoints.size() || distrusted.size() == endpoints.size()) break;
+    if (if_gone == IfGone::kFail && !gone.empty() && failed.size() == endpoints.size()) break;
   }
   if (stop.stop_requested()) return absl::CancelledError("the watch was stopped");
   // This takes precedence even if some endpoints did not respond, because they may never respond again.

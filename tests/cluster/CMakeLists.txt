@@ -17,7 +17,7 @@ add_dependencies(cluster_start_test raftly-server raftly-client raftly-lab raftl
 raftly_test(cluster_recovery_test SOURCES recovery/backup_test.cc recovery/data_directory_test.cc recovery/identity_test.cc recovery/lost_directory_test.cc recovery/remedy_test.cc
                                           recovery/disaster_test.cc recovery/corruption_test.cc
             LIBS test_cluster raftly_repair)
-raftly_test(cluster_client_test SOURCES support/adders.cc client_kill_test.cc client_test.cc wall_clock_test.cc LIBS test_cluster raftly::client absl::status absl::statusor absl::strings)
+raftly_test(cluster_client_test SOURCES support/adders.cc client_kill_test.cc client_test.cc follow_test.cc wall_clock_test.cc LIBS test_cluster raftly::client absl::status absl::statusor absl::strings)
 # A test preloads this library to shift a server's wall clock. It is built without sanitizers, because they may call it
 # before they are initialized.
 add_library(clock_jump MODULE ../support/clock_jump.cc)

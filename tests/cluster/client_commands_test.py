@@ -18,7 +18,7 @@ from concurrent.futures import ThreadPoolExecutor
 from unittest import mock
 
 from support import HANG, TIMEOUT, Cluster, ScriptedServer, eventually, main, program, raw_response, run, single_node
-from support import unused_address
+from support import Unfinished, raw_event_stream, unused_address
 
 import raftly
 
@@ -485,9 +485,10 @@ class LockTest(CommandTest):
 class ListTest(CommandTest):
     def test_limit_is_the_size_of_the_pages_of_all(self):
         for flags, limit in (([], 100), (["-all"], 1000), (["-all", "-limit", "100"], 100)):
-            with ScriptedServer(raw_response(200, '{"keys":[],"next":null,"index":9}')) as server:
+            watch = [Unfinished(raw_event_stream("id: 9\n\n"))] if flags else []
+            with ScriptedServer(*watch, raw_response(200, '{"keys":[],"next":null,"index":9}')) as server:
                 self.assertEqual(self.finish(self.start("list", *flags, address=server.address)), (0, ""))
-            self.assertIn(f"limit={limit} ", server.requests[0].line)
+            self.assertIn(f"limit={limit} ", server.requests[-1].line)
 
 
 class ImportTest(CommandTest):

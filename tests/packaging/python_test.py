@@ -23,7 +23,9 @@ with raftly.Client([":1"]) as client, client.lease(10, on_lost=print) as lease:
     if (found := client.get("k")) is not None:
         number: int = int(found.value) + int(client.add("k").value) + int(client.list().keys[0].value)
         data: bytes = found.data + next(client.watch()).data + client.transact({}).results[0].data
-    with client.lock("lock") as lock:
+    copy: raftly.PrefixCopy = next(client.follow("k"))
+    index = copy.index + copy.keys["k"].version
+    with client.lock("lock", wait=1) as lock:
         lost = lock.may_be_lost or not client.transact({lock.key: lock.token})
     client.put("k", 5)  # type: ignore[arg-type]
     client.add("k", if_verison=3)  # type: ignore[call-arg]

@@ -136,6 +136,9 @@ TEST(ClientAuthorities, ChangedFileIsReadAgainUnlessItIsInvalid) {
 }
 
 TEST_P(OpenConnection, ChildNeitherUsesNorEndsConnectionOfParent) {
+#ifdef __SANITIZE_THREAD__
+  GTEST_SKIP() << "ThreadSanitizer does not support new threads in the child of a process that has threads";
+#endif
   EXPECT_TRUE(HoldsInChild([&] { return client_->Get("k")->version != port_; }));
   EXPECT_TRUE(HoldsInChild([&] { return (client_ = nullptr) == nullptr; }));
   EXPECT_EQ(client_->Get("k")->version, port_);
@@ -180,6 +183,9 @@ TEST(Fork, ChildDoesNotInheritLockOfAnotherThread) {
 }
 
 TEST(Fork, ChildrenChooseDifferentIdempotencyKeys) {
+#ifdef __SANITIZE_THREAD__
+  GTEST_SKIP() << "ThreadSanitizer does not support new threads in the child of a process that has threads";
+#endif
   const ScriptedServer server({RawResponse(200)});
   const auto client = OpenClient({server.address()});
   const auto put = [&] { return client->Put("k", "v").ok(); };

@@ -30,6 +30,7 @@ import encodings.idna  # otherwise the first connection imports it, and a fork a
 import http.client
 import ipaddress
 import json
+import math
 import os
 import re
 import secrets
@@ -38,10 +39,18 @@ import ssl
 import sys
 import threading
 import time
-from dataclasses import dataclass
 from typing import (Any, Callable, Deque, Dict, Generator, Iterator, List, Mapping, NamedTuple, Optional, Sequence, Set,
                     Tuple, Union)
 from urllib.parse import quote, urlsplit
+
+from ._errors import Busy, Conflict, Error, Gone, NotAllowed, OutcomeUnknown, Stopped, Unavailable
+from ._follow import Follower, PrefixCopy
+from ._results import Change, KeyValue, Page, StepResult, TransactionResult, VersionedValue
+from ._waits import STOP_POLL_INTERVAL, Connection, Limit, Stop, check_stop, clean_up_in_background, sleep
+
+__all__ = ["Busy", "Change", "Client", "Conflict", "Error", "Gone", "HeldLease", "HeldLock", "KeyValue", "Lease",
+           "NotAllowed", "OutcomeUnknown", "Page", "PrefixCopy", "StepResult", "Stopped", "TransactionResult",
+           "Unavailable", "VersionedValue"]
 
 # Timeout for one attempt at one server: the server's own deadline of five seconds, plus one second for the network.
 _MAX_ATTEMPT_TIMEOUT = 6.0
@@ -69,39 +78,10 @@ _INDEX_SEPARATOR = "@index="
 # For how many seconds the index from a response is used for new writes. The cluster accepts it for at least 59 seconds,
 # which leaves time for retries. An older index is safe too, but its refusal would leave the outcome of a retry unknown.
 _INDEX_LIFETIME = 10.0
-
-
-class Error(Exception):
-    """A request failed. `status` is the HTTP status, or 0 if there was no response."""
-
-    def __init__(self, message: str, status: int = 0):
-        super().__init__(message)
-        self.status = status
-
-
-class Unavailable(Error):
-    """No node executed the request before the deadline; it certainly had no effect."""
-
-
-class OutcomeUnknown(Error):
-    """The write may or may not have been executed. Retrying with this error's `idempotency_key` is safe. If `status` is
-    410, the cluster can no longer tell the outcome and refuses all retries, so read the data to find out."""
-
-    idempotency_key = ""
-
-
-class Conflict(Error):
-    """if_version or if_absent did not match. `version` is the key's actual version; 0: the key does not exist."""
-
-    version = 0
-
-
-class NotAllowed(Error):
-    """The token is missing or unknown, or its role does not permit the request."""
-
-
-class Gone(Error):
-    """The changes that a watch requested are no longer stored. The message names the oldest available index."""
+# The limits of the HTTP API. The client checks them too: a server closes the connection while a much longer request is
+# still being sent, which would look like an outage.
+_MAX_VALUE_BYTES = 1 << 20
+_MAX_REQUEST_BYTES = 8 << 20
 
 
 class Lease(NamedTuple):
@@ -159,113 +139,6 @@ class HeldLock(NamedTuple):
         """True once the lease may be lost, or the client has learned that `key` was changed or deleted. It then stays
         true. The next holder can begin a moment earlier, so protect the work with the fencing token too."""
         return self.lease.may_be_lost
-
-
-class _WithValue:
-    """A result that may contain a value."""
-
-    _data: Optional[bytes]
-    _WHY_NO_VALUE: str
-
-    @property
-    def has_value(self) -> bool:
-        return self._data is not None
-
-    @property
-    def data(self) -> bytes:
-        """The value as bytes. Raises Error unless `has_value` is true."""
-        if self._data is None:
-            raise Error(f"the result has no value, so check .has_value first: {self._WHY_NO_VALUE}")
-        return self._data
-
-    @property
-    def value(self) -> str:
-        """The value as text. Raises Error if it is not UTF-8, or if `has_value` is false."""
-        try:
-            return self.data.decode()
-        except UnicodeDecodeError:
-            raise Error("the value is not UTF-8 text: use .data to get its bytes") from None
-
-
-@dataclass(frozen=True)
-class VersionedValue(_WithValue):
-    """The result of get, add or append. It lacks the value only if a retried add or append had already succeeded, and
-    the cluster no longer stores the resulting value."""
-
-    _data: Optional[bytes]
-    version: int  # the log index of the key's last change
-    # Only get sets these two; see KeyValue.
-    lease: int = 0
-    remaining: Optional[float] = None
-
-    _WHY_NO_VALUE = "the write was executed, but the cluster no longer stored its result when it was retried"
-
-
-@dataclass(frozen=True)
-class KeyValue(_WithValue):
-    key: str
-    _data: Optional[bytes]
-    version: int
-    lease: int = 0  # the lease to which the key is attached; 0: none
-    # If the key has a time to live: for how many seconds it will at least still exist. To keep the deadline, pass this to
-    # put as `ttl`. Less than one second is no valid `ttl`, so treat such a key as expired.
-    remaining: Optional[float] = None
-
-    _WHY_NO_VALUE = "the keys were listed with values=False"
-
-
-@dataclass(frozen=True)
-class Page:
-    keys: List[KeyValue]  # sorted in byte order, and all read at the same moment
-    next: Optional[str]  # pass it as `after` to get the next page; None on the last page
-    index: int  # log index of the state that the page was read from
-
-    def __bool__(self) -> bool:
-        return bool(self.keys)
-
-
-@dataclass(frozen=True)
-class Change(_WithValue):
-    id: str  # identifies the change; pass it as `last_id` to resume a watch after it
-    op: str  # "put" or "delete"
-    key: str
-    _data: Optional[bytes]
-    version: int
-
-    _WHY_NO_VALUE = "the change is a delete"
-
-
-@dataclass(frozen=True)
-class StepResult(_WithValue):
-    op: str
-    key: str
-    _data: Optional[bytes]
-    version: int  # 0: the key does not exist
-
-    _WHY_NO_VALUE = "the step is a put, a delete, or a get of a missing key"
-
-
-@dataclass(frozen=True)
-class TransactionResult:
-    succeeded: bool  # whether all conditions held, so that the `then` steps were executed
-    index: int  # log index of the transaction: the new version of all changed keys
-    _results: Optional[List[StepResult]]
-
-    def __bool__(self) -> bool:
-        return self.succeeded
-
-    @property
-    def has_results(self) -> bool:
-        """False only if the transaction was retried, and the cluster no longer stored its results."""
-        return self._results is not None
-
-    @property
-    def results(self) -> List[StepResult]:
-        """One result for each step that was executed. Raises Error unless `has_results` is true."""
-        if self._results is None:
-            raise Error("the transaction was executed, but the cluster no longer stored its results when it was "
-                        "retried, so check .has_results first")
-        return self._results
 
 
 # The body of a request: a bare value, or the fields of a JSON object.
@@ -341,7 +214,7 @@ def _raises_only_error() -> Iterator[None]:
 
 
 class _IdleConnection(NamedTuple):
-    connection: http.client.HTTPConnection
+    connection: Connection
     since: float
     process: int
 
@@ -351,8 +224,8 @@ class _IdleConnection(NamedTuple):
             return False
         # Bytes that have arrived since the last response would be taken for the response to the next request.
         try:
-            self.connection.sock.settimeout(0)
-            self.connection.sock.recv(1)
+            self.connection.socket.settimeout(0)
+            self.connection.socket.recv(1)
         except OSError as error:
             return isinstance(error, (BlockingIOError, ssl.SSLWantReadError))
         return False
@@ -363,7 +236,10 @@ class _Trust:
 
     def __init__(self, ca: Optional[str]):
         self._ca = ca
-        self._loaded = self._read(), self._load()
+        try:
+            self._loaded = self._read(), self._load()
+        except OSError as error:
+            raise Error(f"ca: cannot load certificates from {ca}: {error.strerror or error}") from error
 
     def current(self) -> ssl.SSLContext:
         """Keeps the previous authorities while the file is missing or invalid."""
@@ -385,7 +261,7 @@ class _Trust:
             # OpenSSL takes a certificate with a damaged first line for a comment.
             blocks = rb"(?m)^#.*|^(\xef\xbb\xbf)?-----BEGIN ([A-Z0-9 ]+)-----\s*$[^-]*^-----END \2-----"
             if re.search(rb"-----BEGIN C|CERTIFICATE-----", re.sub(blocks, b"", self._read())):
-                raise OSError(f"{self._ca}: a certificate in the file is damaged or incomplete")
+                raise OSError("a certificate in the file is damaged or incomplete")
         return context
 
 
@@ -403,11 +279,13 @@ class _Endpoint:
                 port = 443 if url.scheme == "https" else 80
         except ValueError:
             port = None
-        if url.scheme not in ("http", "https") or not port or url.path not in ("", "/") or url.query or "@" in text:
+        if (url.scheme not in ("http", "https") or not port or url.path not in ("", "/") or url.query
+                or re.search(r"[@\s\0-\x1f\x7f]", text)):
             shown = re.sub(r"(?s)(?:(?<=://)|^(?!.*://)).*(?=@)|(?<=\?).+|raftly_[0-9a-f]{32,}", "<hidden>", text)
             raise Error(f'address "{shown}": expected host:port, http://host:port or https://host:port')
         self.name = url.netloc
         self._host, self._port = url.hostname or "localhost", port
+        self._host.encode("idna")  # an invalid name must fail now, and not at the first failover
         self._trust = trust if url.scheme == "https" else None
         self.failures = 0
         self.ready = 0.0
@@ -421,21 +299,20 @@ class _Endpoint:
         except ValueError:
             return False
 
-    def connect(self, timeout: float) -> http.client.HTTPConnection:
+    def connect(self, timeout: float, limit: Limit) -> Connection:
         connection = (
             http.client.HTTPSConnection(self._host, self._port, timeout=timeout, context=self._trust.current())
             if self._trust
             else http.client.HTTPConnection(self._host, self._port, timeout=timeout)
         )
         try:
-            connection.connect()
+            return Connection(connection, limit)
         except ssl.SSLCertVerificationError as error:
             raise _NotTrusted(f"no answer from {self.name}: {error.verify_message}") from error
         except OSError as error:
             raise _NotSent(f"no answer from {self.name}: {error.strerror or error}") from error
-        return connection
 
-    def take_idle(self) -> Optional[http.client.HTTPConnection]:
+    def take_idle(self) -> Optional[Connection]:
         """Returns the most recently used idle connection that can be reused, or None."""
         with contextlib.suppress(IndexError):
             while not (idle := self._idle.pop()).is_reusable():
@@ -443,8 +320,8 @@ class _Endpoint:
             return idle.connection
         return None
 
-    def keep_idle(self, connection: http.client.HTTPConnection) -> None:
-        if connection.sock is not None and len(self._idle) < _MAX_IDLE:
+    def keep_idle(self, connection: Connection) -> None:
+        if connection.is_open() and len(self._idle) < _MAX_IDLE:
             self._idle.append(_IdleConnection(connection, time.monotonic(), os.getpid()))
         else:
             connection.close()
@@ -454,10 +331,9 @@ class _Endpoint:
             while True:
                 self._idle.pop().connection.close()
 
-    def receive(self, connection: http.client.HTTPConnection) -> http.client.HTTPResponse:
-        """Reads the status and the headers of a response. A response that a proxy or another program has produced says
-        nothing about the request, whatever its status is, so it counts as a lost connection."""
-        response = connection.getresponse()
+    def check_origin(self, response: http.client.HTTPResponse) -> http.client.HTTPResponse:
+        """A response that a proxy or another program has produced says nothing about the request, whatever its status
+        is, so it counts as a lost connection."""
         if "Raftly-Node" not in response.headers:
             response.close()
             raise _ConnectionLost(f"no answer from {self.name}: the response (status {response.status}) does not come "
@@ -475,14 +351,15 @@ class Client:
                  allow_plaintext_token: bool = False):
         if isinstance(endpoints, str):  # type checkers accept a str as a Sequence[str]
             raise Error('expected a list of addresses, such as ["localhost:8001"], but got a str')
-        trust = _Trust(ca) if ca or any(e.startswith("https://") for e in endpoints) else None
+        endpoints = [endpoint.strip() for endpoint in endpoints]
+        with_tls = [endpoint.lower().startswith("https://") for endpoint in endpoints]
+        trust = _Trust(ca) if ca or any(with_tls) else None
         self._endpoints = [_Endpoint(endpoint, trust) for endpoint in endpoints]
         if not self._endpoints:
             raise Error("no server address is given")
-        if ca and not all(e.startswith("https://") for e in endpoints):
+        if ca and not all(with_tls):
             raise Error("ca is set, but an address does not begin with https://")
-        if token and not (token.isascii() and token.isprintable()):
-            raise Error("the token contains a line break or another invalid character")
+        token = token and _checked_token(token)
         if token and not allow_plaintext_token and not all(e.is_safe_for_token() for e in self._endpoints):
             raise Error("the token would be sent unencrypted: use https://, or set allow_plaintext_token")
         self._token = token
@@ -553,20 +430,25 @@ class Client:
         body = _value_field("append", value)
         return self._changed(self._write("POST", _target(key), body, if_version, if_absent, idempotency_key))
 
-    @_raises_only_error()
     def list(
         self, prefix: str = "", after: str = "", limit: int = 100, values: bool = True, stale: bool = False
     ) -> Page:
         """Returns one page of keys in byte order. `limit` is 1 to 1000."""
+        return self._list(prefix, after, limit, values, stale)
+
+    @_raises_only_error()
+    def _list(self, prefix: str, after: str, limit: int = 1000, values: bool = True, stale: bool = False,
+              stop: Stop = None) -> Page:
         target = f"/keys?limit={limit}&prefix={quote(prefix, safe='')}&after={quote(after, safe='')}"
         target += ("" if values else "&values=false") + ("&consistency=stale" if stale else "")
-        page = self._json(self._send("GET", target))
+        page = self._json(self._send("GET", target, stop=stop))
         keys = [KeyValue(found["key"], _data_of(found), found["version"], found.get("lease", 0),
                          _seconds(found.get("remaining_ms"))) for found in page["keys"]]
         return Page(keys, page["next"], page["index"])
 
     def list_all(self, prefix: str = "", values: bool = True) -> Iterator[KeyValue]:
-        """Iterates over all pages. Each page is consistent, but later pages may contain later changes."""
+        """Iterates over all pages. Each page is consistent, but later pages may contain later changes. The first
+        result of follow() is consistent as a whole."""
         after: Optional[str] = ""
         while after is not None:
             page = self.list(prefix, after, 1000, values)
@@ -602,43 +484,60 @@ class Client:
     ) -> Generator[Change, None, None]:
         """Yields each change exactly once and in log order, even if nodes fail, until the iterator is closed. Starts
         after the change `last_id` or at log index `start`; by default, yields the changes after its first iteration.
-        Raises Unavailable if
-        no node that is up to date has served the watch for the length of the deadline. With `stale`, it stays with a
-        node that is cut off, where changes may be late without a limit. Raises Gone if the changes are no longer
-        stored. To recover from Gone, call list() and watch from the first page's index + 1.
+        Raises Unavailable if no node that is up to date has served the watch for the length of the deadline. With
+        `stale`, it stays with a node that is cut off, where changes may be late without a limit. Raises Gone if the
+        changes are no longer stored.
 
-        Another thread can end the iteration by setting `stop`. On a quiet prefix, that takes up to about 6 seconds."""
-        with _raises_only_error():
-            target = f"/api/watch?prefix={quote(prefix, safe='')}" + (f"&from={start}" if start is not None else "")
-            yield from self._watch(target + ("&consistency=stale" if stale else ""), last_id, stop or threading.Event())
+        Another thread or a signal handler can end the iteration by setting `stop`."""
+        with _raises_only_error(), contextlib.suppress(Stopped):
+            target = _watch_target(prefix) + (f"&from={start}" if start is not None else "")
+            target += "&consistency=stale" if stale else ""
+            with contextlib.closing(self._watch(target, last_id, _stop_of(stop))) as events:
+                for event in events:
+                    if isinstance(event, Change):
+                        yield event
 
-    def _watch(self, target: str, last_id: str, stop: threading.Event,
-               on_event: Callable[[], None] = lambda: None) -> Generator[Change, None, None]:
+    def follow(self, prefix: str = "", stop: Optional[threading.Event] = None) -> Generator[PrefixCopy, None, None]:
+        """Yields a copy of all keys with `prefix` that equals the store at one log index, and yields it again after
+        each change or transaction. The copy is updated in place, so it is valid only until the iteration continues.
+
+        If the client misses changes, for example after a restore, it reads all keys again and reports the difference.
+        If no node has served it for the length of the deadline, it yields the last copy with `error`, and keeps trying.
+        It yields again when it has contact. It raises Unavailable only before the first copy.
+
+        Another thread or a signal handler can end the iteration by setting `stop`."""
+        with _raises_only_error(), contextlib.suppress(Stopped):
+            target, stopped = _watch_target(prefix), _stop_of(stop)
+            yield from Follower(lambda last_id, busy: self._watch(target, last_id, stopped, busy, patient=False),
+                                lambda after: self._list(prefix, after, stop=stopped), stopped).run()
+
+    def _watch(self, target: str, last_id: str, stop: Stop, busy: Callable[[], bool] = lambda: False,
+               patient: bool = True) -> Generator[Union[Change, str], None, None]:
+        """Yields changes, and the ids of events without a change. While `busy` returns true, yields "" instead of
+        waiting for an event. If `patient`, waits for unavailable nodes before it raises Gone."""
         why, status = "every endpoint is in back-off until after the deadline", 0
         gone: Dict[_Endpoint, Error] = {}  # the endpoints that no longer store the changes that we need
         distrusted: Set[_Endpoint] = set()
+        failed: Set[_Endpoint] = set()  # since a server last served the watch
         give_up = time.monotonic() + self._deadline
-        while len(self._endpoints) not in (len(gone), len(distrusted)) and (endpoint := self._next(give_up)):
-            if stop.is_set():
-                return
+        while len(self._endpoints) not in (len(gone), len(distrusted)) and (endpoint := self._next(give_up, stop)):
             served, retry_after = False, 0.0
             try:
-                with contextlib.closing(self._stream(endpoint, target, last_id, give_up)) as events:
+                with contextlib.closing(self._stream(endpoint, target, last_id, give_up, stop, busy)) as events:
                     for name, event_id, data in events:
-                        if stop.is_set():
-                            return
+                        check_stop(stop)
                         # An event with a name says why this server cannot continue. Another server may be able to.
                         if name:
                             raise _ConnectionLost(f"{endpoint.name} ended the stream: {data}")
                         # Remember where to resume after a reconnect, even if this event carries no change.
                         served, last_id = True, event_id or last_id
-                        on_event()
-                        if data:
-                            change = json.loads(data)
-                            yield Change(event_id, change["op"], change["key"], _data_of(change), change["version"])
-                            self._report_success(endpoint)
-                            if stop.is_set():
-                                return
+                        if not data:
+                            yield event_id
+                            continue
+                        change = json.loads(data)
+                        yield Change(event_id, change["op"], change["key"], _data_of(change), change["version"],
+                                     change.get("lease", 0), _seconds(change.get("remaining_ms")))
+                        self._report_success(endpoint)
             except _StreamRefused as refused:
                 why, status, retry_after = str(refused), refused.answer.status, refused.answer.retry_after()
                 if status == 410:
@@ -650,53 +549,59 @@ class Client:
                     why, status = str(error), 0
                 if isinstance(error, _NotTrusted):
                     distrusted.add(endpoint)
+            failed.add(endpoint)
             if served:
                 give_up = time.monotonic() + self._deadline
                 gone.clear()
+                failed.clear()
             self._report_failure(endpoint, retry_after)
-        if stop.is_set():
-            return
+            if gone and not patient and len(failed) == len(self._endpoints):
+                break
+        check_stop(stop)
         # Gone takes precedence even if some endpoints did not respond, because they may never respond again.
         if gone:
             raise gone.popitem()[1]
         raise Unavailable(f"no server has provided a stream within the deadline: {why}", status)
 
-    def _stream(
-        self, endpoint: _Endpoint, target: str, last_id: str, deadline: float
-    ) -> Generator[Tuple[str, str, str], None, None]:
+    def _stream(self, endpoint: _Endpoint, target: str, last_id: str, deadline: float, stop: Stop,
+                busy: Callable[[], bool]) -> Generator[Tuple[str, str, str], None, None]:
         """Yields the events of one connection, and raises an exception that says why it has ended."""
         timeout = self._attempt_timeout(deadline)
-        first_event_by = time.monotonic() + timeout
+        # Servers send an event at least every five seconds. Only the first one has a deadline, which may be shorter.
+        limit = Limit(time.monotonic() + timeout, _MAX_ATTEMPT_TIMEOUT, stop)
         headers = {**self._headers(), **({"Last-Event-ID": last_id} if last_id else {})}
-        with contextlib.closing(endpoint.connect(self._connect_timeout(timeout))) as connection:
-            sock = connection.sock  # the connection passes its socket on to the response
+        with contextlib.closing(endpoint.connect(self._connect_timeout(timeout), limit)) as connection:
             try:
-                sock.settimeout(timeout)
-                connection.request("GET", target, headers=headers)
-                with endpoint.receive(connection) as response:
+                with endpoint.check_origin(connection.request("GET", target, None, headers, limit)) as response:
                     if response.status != 200:
                         raise _StreamRefused(_Response(response.status, response.read(4096), response.headers))
-                    sock.settimeout(_clamp(first_event_by - time.monotonic()))
-                    for number, event in enumerate(_events(response)):
-                        if number == 0:
-                            sock.settimeout(_MAX_ATTEMPT_TIMEOUT)  # servers send an event at least every five seconds
+                    for event in _events(response):
+                        limit.deadline = math.inf
                         yield event
+                        while busy() and not connection.has_input():
+                            yield "", "", ""
             except (OSError, http.client.HTTPException) as error:
                 raise _ConnectionLost(f"no answer from {endpoint.name}: {error or type(error).__name__}") from error
         raise _ConnectionLost(f"{endpoint.name} ended the stream")
 
     # ---- Leases. Using a lease that has ended raises an Error with status 404. ----
 
-    @_raises_only_error()
     def grant_lease(self, ttl: float, idempotency_key: str = "") -> int:
         """Returns the id of a new lease. It ends, and its keys are deleted, if it is not kept alive for `ttl` seconds."""
-        body = {"ttl_ms": round(ttl * 1000)}
-        return int(self._json(self._write("POST", "/api/leases", body, idempotency_key=idempotency_key))["id"])
+        return self._grant_lease(ttl, idempotency_key)
 
     @_raises_only_error()
+    def _grant_lease(self, ttl: float, key: str = "", stop: Stop = None) -> int:
+        body = {"ttl_ms": round(ttl * 1000)}
+        return int(self._json(self._write("POST", "/api/leases", body, idempotency_key=key, stop=stop))["id"])
+
     def keep_alive(self, lease: int, deadline: Optional[float] = None) -> None:
         """Restarts the lease's time to live. `deadline` replaces the client's deadline for this call."""
-        self._json(self._send("POST", f"/api/leases/{lease:d}/keep-alive", time_limit=deadline))
+        self._keep_alive(lease, deadline)
+
+    @_raises_only_error()
+    def _keep_alive(self, lease: int, deadline: Optional[float], stop: Stop = None) -> None:
+        self._json(self._send("POST", f"/api/leases/{lease:d}/keep-alive", time_limit=deadline, stop=stop))
 
     @_raises_only_error()
     def get_lease(self, lease: int) -> Optional[Lease]:
@@ -707,12 +612,23 @@ class Client:
         found = self._json(answer)
         return Lease(found["id"], found["ttl_ms"] / 1000, found["remaining_ms"] / 1000, found["keys"])
 
-    @_raises_only_error()
     def revoke_lease(self, lease: int, idempotency_key: str = "") -> None:
         """Ends the lease and deletes its keys."""
+        self._revoke_lease(lease, idempotency_key)
+
+    @_raises_only_error()
+    def _revoke_lease(self, lease: int, key: str = "", stop: Stop = None) -> None:
         if (held := self._held_leases.get(lease)) is not None:
             held._end(Error("this client has revoked it", 404))
-        self._write("DELETE", f"/api/leases/{lease:d}", None, idempotency_key=idempotency_key)
+        self._write("DELETE", f"/api/leases/{lease:d}", None, idempotency_key=key, stop=stop)
+
+    def _release(self, lease: int, stop: Stop = None) -> None:
+        """Revokes a lease, even if `stop` is set. If that fails, the lease expires by itself."""
+        with contextlib.suppress(Error):
+            try:
+                self._revoke_lease(lease, stop=stop)
+            except Stopped:
+                clean_up_in_background(lambda: self._release(lease))
 
     @contextlib.contextmanager
     def lease(self, ttl: float, on_lost: Optional[Callable[[Error], object]] = None) -> Iterator[HeldLease]:
@@ -722,11 +638,15 @@ class Client:
 
         The end of the block revokes the lease, and waits for `on_lost` to return. After a fork, the lease stays with
         the parent."""
+        yield from self._hold_lease(ttl, on_lost)
+
+    def _hold_lease(self, ttl: float, on_lost: Optional[Callable[[Error], object]] = None,
+                    stop: Stop = None) -> Iterator[HeldLease]:
         sent = _lease_clock()
-        lease = HeldLease(self.grant_lease(ttl))
+        lease = HeldLease(self._grant_lease(ttl, stop=stop))
         if _lease_clock() > sent + ttl / 3:  # a node that hangs has used up much of the time that we can rely on
             sent = _lease_clock()
-            self.keep_alive(lease)
+            self._keep_alive(lease, None, stop)
         lease._holder, lease._safe_until = os.getpid(), sent + ttl
         done = threading.Event()
         threads = [threading.Thread(target=self._renew, args=(lease, ttl, sent, done), daemon=True)]
@@ -741,8 +661,7 @@ class Client:
             if os.getpid() == lease._holder:
                 lease._lost_while_held = lease.may_be_lost
                 done.set()
-                with contextlib.suppress(Error):  # if revoking fails, the lease expires by itself
-                    self.revoke_lease(lease)
+                self._release(lease, stop)
                 del self._held_leases[lease]
                 for thread in filter(threading.Thread.is_alive, threads):
                     thread.join()
@@ -757,7 +676,7 @@ class Client:
                 continue
             try:
                 # Use a short deadline, so that other nodes can be tried before the lease expires if one node hangs.
-                self.keep_alive(lease, min(ttl / 3, self._deadline))
+                self._keep_alive(lease, min(ttl / 3, self._deadline), done.is_set)
             except Error as error:
                 if error.status == 404:
                     return lease._end(error)
@@ -772,39 +691,54 @@ class Client:
     # ---- Locks. They use the same keys as `raftly-client lock`. ----
 
     @contextlib.contextmanager
-    def lock(self, name: str, ttl: float = 10.0) -> Iterator[HeldLock]:
-        """Waits for the lock without a time limit, and holds it during the `with` block. If the holder crashes, the
-        lock is released after `ttl` seconds. Raises Error if the cluster becomes unavailable during the wait, or if the
-        client loses its place in the queue. The lock is not reentrant. After a fork, it stays with the parent.
+    def lock(self, name: str, ttl: float = 10.0, *, wait: Optional[float] = None,
+             stop: Optional[threading.Event] = None) -> Iterator[HeldLock]:
+        """Waits for the lock, and holds it during the `with` block. If the holder crashes, the lock is released after
+        `ttl` seconds. The lock is not reentrant. After a fork, it stays with the parent.
+
+        Raises Busy if the lock is still held after `wait` seconds, and Stopped if another thread or a signal handler
+        sets `stop`. Raises Error if the cluster becomes unavailable, or if the client loses its place in the queue.
+        Once `stop` is set, the end of the block does not wait for an unavailable cluster either.
 
         The block is not interrupted if the lock is lost. It must check `may_be_lost`, and write with the condition
         {lock.key: lock.token}. It must not write to `lock.key`, because that passes the lock on."""
         if not isinstance(name, str) or not name or name.endswith("/"):
             raise Error('the name of a lock must be a str that is not empty and does not end with "/"')
-        with self.lease(ttl) as lease:
-            key = f"{name}/{lease:d}"
-            lock = HeldLock(lease, key, self.put(key, f"pid {os.getpid()} on {socket.gethostname()}", lease=lease))
-            index = self._await_turn(name, lock)
+        with _raises_only_error():
+            give_up, stopped = math.inf if wait is None else time.monotonic() + wait, _stop_of(stop)
+        with contextlib.contextmanager(self._hold_lease)(ttl, stop=stopped) as lease:
+            lock = self._join_queue(f"{name}/{lease:d}", lease, stopped)
+            index = self._await_turn(name, lock, give_up, stopped)
             started, released = threading.Event(), threading.Event()
             watcher = threading.Thread(target=self._watch_lock, args=(name, lock, index, started, released),
                                        daemon=True)
             try:
                 watcher.start()
-                started.wait()  # the block may fork at once, which is not safe while another thread is connecting
+                # The block may fork at once, which is not safe while another thread is connecting.
+                while not started.wait(STOP_POLL_INTERVAL):
+                    check_stop(stopped)
                 if lock.may_be_lost:
-                    raise Error(f"{key} may have been lost while it waited for the lock")
+                    raise Error(f"{lock.key} may have been lost while it waited for the lock")
                 yield lock
             finally:
-                # The thread ends with its next event, usually the deletion of the key. Joining it could take seconds if
-                # a node hangs.
                 if os.getpid() == lease._holder:
                     released.set()
 
-    def _await_turn(self, name: str, lock: HeldLock) -> int:
+    @_raises_only_error()
+    def _join_queue(self, key: str, lease: HeldLease, stop: Stop) -> HeldLock:
+        holder = f"pid {os.getpid()} on {socket.gethostname()}".encode()
+        answer = self._write("PUT", f"{_target(key)}?raw&lease={lease:d}", holder, stop=stop)
+        return HeldLock(lease, key, answer.version())
+
+    def _await_turn(self, name: str, lock: HeldLock, give_up: float, stop: Stop) -> int:
         """Returns a log index at which the lock's key was the first in the queue. A key with neither a lease nor a time
         to live does not count: a plain put or an import has left it, and it would never go away."""
+        def stop_or_give_up() -> bool:
+            return time.monotonic() >= give_up or bool(stop and stop())
+
         while True:
-            index, queue = self._read_queue(name)
+            timed_out = time.monotonic() >= give_up  # only a reading that began after that may call the lock busy
+            index, queue = self._read_queue(name, stop, values=timed_out)
             own = queue.get(lock.key)
             # Others skip a key that is listed without a lease, so its owner must not take the lock.
             if own and not own.lease:
@@ -816,8 +750,11 @@ class Client:
                        if found.version < lock.token and (found.lease or found.remaining is not None)]
             if not earlier:
                 return index
-            with contextlib.suppress(Gone):
-                self._await_change(max(earlier)[1], index, threading.Event())
+            if timed_out:
+                holder = queue[min(earlier)[1]]
+                raise Busy(f"the lock {name} is held by {holder.data.decode(errors='replace') or holder.key}")
+            with contextlib.suppress(Gone, Stopped):
+                self._await_change(max(earlier)[1], index, stop if give_up == math.inf else stop_or_give_up)
 
     def _watch_lock(self, name: str, lock: HeldLock, index: int, started: threading.Event,
                     released: threading.Event) -> None:
@@ -826,10 +763,10 @@ class Client:
         try:
             while not released.is_set():
                 with contextlib.suppress(Error):
-                    return self._await_change(lock.key, index, released, started.set)
+                    return self._await_change(lock.key, index, released.is_set, started.set)
                 started.set()
                 with contextlib.suppress(Error):
-                    index, queue = self._read_queue(name)
+                    index, queue = self._read_queue(name, released.is_set)
                     if lock.key not in queue or queue[lock.key].version != lock.token:
                         return
                 released.wait(_LOCK_REWATCH_PAUSE)
@@ -837,23 +774,24 @@ class Client:
             lock.lease._lost = True
             started.set()
 
-    def _read_queue(self, name: str) -> Tuple[int, Dict[str, KeyValue]]:
+    def _read_queue(self, name: str, stop: Stop, values: bool = False) -> Tuple[int, Dict[str, KeyValue]]:
         """Returns the log index at which the reading began, and the keys of the queue by name."""
         prefix = name + "/"
-        pages = [self.list(prefix, limit=1000, values=False)]
+        pages = [self._list(prefix, "", values=values, stop=stop)]
         while pages[-1].next is not None:
-            pages.append(self.list(prefix, pages[-1].next, limit=1000, values=False))
+            pages.append(self._list(prefix, pages[-1].next, values=values, stop=stop))
         # The keys of another lock NAME/part do not wait for this lock.
         queued = (found for page in pages for found in page.keys if "/" not in found.key.removeprefix(prefix))
         return pages[0].index, {found.key: found for found in queued}
 
     @_raises_only_error()
-    def _await_change(self, key: str, index: int, stop: threading.Event,
-                      on_event: Callable[[], None] = lambda: None) -> None:
-        """Returns when `key` has changed after the log index `index`, or when `stop` is set."""
-        target = f"/api/watch?prefix={quote(key, safe='')}&from={index + 1}"
-        with contextlib.closing(self._watch(target, "", stop, on_event)) as changes:
-            next((change for change in changes if change.key == key), None)
+    def _await_change(self, key: str, index: int, stop: Stop, on_event: Callable[[], None] = lambda: None) -> None:
+        """Returns when `key` has changed after the log index `index`."""
+        with contextlib.closing(self._watch(f"{_watch_target(key)}&from={index + 1}", "", stop)) as events:
+            for event in events:
+                if isinstance(event, Change) and event.key == key:
+                    return
+                on_event()
 
     # ---- Requests, with retries on other nodes ----
 
@@ -865,14 +803,22 @@ class Client:
         if_version: Optional[int] = None,
         if_absent: bool = False,
         idempotency_key: str = "",
+        stop: Stop = None,
     ) -> _Response:
         headers = {}
+        if isinstance(body, bytes):
+            headers["Content-Type"] = "application/octet-stream"
+        elif body is not None:
+            headers["Content-Type"] = "application/json"
+            body = json.dumps(body, ensure_ascii=False).encode()
+        if max(len(target), len(idempotency_key), len(body or b"")) > _MAX_REQUEST_BYTES:
+            raise Error("the request is too long: the limit is 8 MiB", 413)
         if if_absent or if_version == 0:
             headers["If-None-Match"] = "*"
         if if_version not in (None, 0):
             headers["If-Match"] = f'"{if_version:d}"'
         key = idempotency_key or secrets.token_hex(16)
-        answer = self._send_write(method, target, body, headers, key)
+        answer = self._send_write(method, target, body, headers, key, stop)
         if answer.status == 412:
             conflict = Conflict(answer.describe(), 412)
             conflict.version = answer.version()
@@ -881,16 +827,17 @@ class Client:
             raise _error_for(answer)
         return answer
 
-    def _send_write(self, method: str, target: str, body: _Body, headers: Dict[str, str], key: str) -> _Response:
+    def _send_write(self, method: str, target: str, body: Optional[bytes], headers: Dict[str, str], key: str,
+                    stop: Stop) -> _Response:
         """Like _send, but first appends a recent log index to the idempotency key, unless the key has one. With that
         index, the cluster refuses an attempt that arrives after it has dropped the write's record."""
         if _INDEX_SEPARATOR in key:
             # Such a key comes from the error of an earlier call, whose outcome stays unknown if this one fails.
-            return self._send(method, target, body, headers, key, unknown=True)
+            return self._send(method, target, body, headers, key, unknown=True, stop=stop)
         deadline = time.monotonic() + self._deadline
         index, expires = self._recent_index
         if index is None or time.monotonic() >= expires:
-            answer = self._send("GET", "/api/index")
+            answer = self._send("GET", "/api/index", stop=stop)
             if answer.status != 200:
                 return answer
             index = answer.log_index()
@@ -899,7 +846,7 @@ class Client:
         for _ in range(2):
             time_limit = max(deadline - time.monotonic(), _MIN_ATTEMPT_TIMEOUT)
             indexed_key = f"{key}{_INDEX_SEPARATOR}{index}"
-            answer = self._send(method, target, body, headers, indexed_key, time_limit)
+            answer = self._send(method, target, body, headers, indexed_key, time_limit, stop=stop)
             if answer.status != 410:
                 return answer
             # The cluster has refused the index, for example because it was restored from a backup. No attempt was
@@ -913,11 +860,12 @@ class Client:
         self,
         method: str,
         target: str,
-        body: _Body = None,
+        body: Optional[bytes] = None,
         headers: Optional[Dict[str, str]] = None,
         key: str = "",
         time_limit: Optional[float] = None,
         unknown: bool = False,
+        stop: Stop = None,
     ) -> _Response:
         """Retries the request until a server responds with success or a permanent error. `key` is a write's idempotency
         key. `unknown` says that a server may already have executed the write."""
@@ -928,13 +876,14 @@ class Client:
         status = 0  # of the latest answer, which says more than the silence of another server
         doubt = ""  # why the latest attempt that may have been executed has failed
         while True:
-            endpoint = self._next(deadline)
+            endpoint = self._next(deadline, stop)
             if endpoint is None:
                 break
-            timeout = self._attempt_timeout(deadline)
+            # A response that keeps arriving over a slow link may take until the deadline.
+            limit = Limit(max(deadline, time.monotonic() + _MIN_ATTEMPT_TIMEOUT), self._attempt_timeout(deadline), stop)
             retry_after = 0.0
             try:
-                answer = self._try(endpoint, method, target, body, headers or {}, key, timeout)
+                answer = self._try(endpoint, method, target, body, headers or {}, key, limit)
             except _NotTrusted as error:
                 why = why if status else str(error)
                 distrusted.add(endpoint)
@@ -967,21 +916,14 @@ class Client:
         outcome_unknown.idempotency_key = key
         raise outcome_unknown
 
-    def _try(self, endpoint: _Endpoint, method: str, target: str, body: _Body, headers: Dict[str, str], key: str,
-             timeout: float) -> _Response:
+    def _try(self, endpoint: _Endpoint, method: str, target: str, body: Optional[bytes], headers: Dict[str, str],
+             key: str, limit: Limit) -> _Response:
         headers = {**self._headers(), **headers}
         if key:
             headers["Idempotency-Key"] = key
-        if isinstance(body, bytes):
-            headers["Content-Type"] = "application/octet-stream"
-        elif body is not None:
-            headers["Content-Type"] = "application/json"
-            body = json.dumps(body, ensure_ascii=False).encode()
-        connection = endpoint.take_idle() or endpoint.connect(self._connect_timeout(timeout))
+        connection = endpoint.take_idle() or endpoint.connect(self._connect_timeout(limit.silence), limit)
         try:
-            connection.sock.settimeout(timeout)
-            connection.request(method, target, body=body, headers=headers)
-            response = endpoint.receive(connection)
+            response = endpoint.check_origin(connection.request(method, target, body, headers, limit))
             answer = _Response(response.status, response.read(), response.headers)
         except (OSError, http.client.HTTPException) as error:
             connection.close()
@@ -1007,9 +949,10 @@ class Client:
 
     # ---- Choice of the endpoint ----
 
-    def _next(self, deadline: float) -> Optional[_Endpoint]:
+    def _next(self, deadline: float, stop: Stop) -> Optional[_Endpoint]:
         """Waits until an endpoint is available. Returns None if none is before the deadline."""
         while True:
+            check_stop(stop)
             now = time.monotonic()
             preferred = self._preferred
             order = self._endpoints[preferred:] + self._endpoints[:preferred]
@@ -1019,7 +962,7 @@ class Client:
                 return None
             if ready:
                 return ready[0]
-            time.sleep(max(soonest - now, 0))
+            sleep(soonest - now, stop)
 
     def _report_success(self, endpoint: _Endpoint) -> None:
         endpoint.failures, endpoint.ready = 0, 0.0
@@ -1071,17 +1014,40 @@ def _target(key: str) -> str:
     return "/keys/" + quote(key, safe="")
 
 
+def _watch_target(prefix: str) -> str:
+    return "/api/watch?prefix=" + quote(prefix, safe="")
+
+
+def _stop_of(event: Optional[threading.Event]) -> Stop:
+    return None if event is None else event.is_set
+
+
+def _checked_token(text: str) -> str:
+    """Accepts a token as it is read from a file. The errors never contain it."""
+    token = text.removeprefix("\ufeff").strip()
+    if not token:
+        raise Error("the token contains only white space")
+    if len(token.splitlines()) > 1:
+        raise Error("the token has several lines: of the output of -new-token, pass only the first line")
+    if not (token.isascii() and token.isprintable()):
+        raise Error("the token contains a character that is not printable ASCII")
+    return token
+
+
 def _to_bytes(value: object) -> bytes:
-    if isinstance(value, str):
-        return value.encode()
-    if isinstance(value, (bytes, bytearray, memoryview)):
-        return bytes(value)
-    raise Error(f"a value must be str or bytes, not {type(value).__name__}")
+    if not isinstance(value, (str, bytes, bytearray, memoryview)):
+        raise Error(f"a value must be str or bytes, not {type(value).__name__}")
+    if len(value) <= _MAX_VALUE_BYTES:  # a longer value is not even copied
+        data = value.encode() if isinstance(value, str) else bytes(value)
+        if len(data) <= _MAX_VALUE_BYTES:
+            return data
+    raise Error("the value is too long: the limit is 1 MiB", 413)
 
 
 def _value_field(name: str, value: object) -> Dict[str, str]:
     """Returns the JSON field that carries a value in a request."""
-    return {name: value} if isinstance(value, str) else {name + "_base64": base64.b64encode(_to_bytes(value)).decode()}
+    data = _to_bytes(value)
+    return {name: value} if isinstance(value, str) else {name + "_base64": base64.b64encode(data).decode()}
 
 
 def _step(step: Mapping[str, object]) -> Dict[str, object]:
@@ -1134,3 +1100,7 @@ def _events(response: http.client.HTTPResponse) -> Iterator[Tuple[str, str, str]
                 fields[name] = value
             elif name == "data":
                 fields[name] = fields["data"] + "\n" + value if "data" in fields else value
+
+
+for _name in __all__:  # tracebacks and pickles must not name the private modules
+    globals()[_name].__module__ = __name__

@@ -96,12 +96,13 @@ class Fork(unittest.TestCase):
         lines, failed = set(), []
 
         def fork_at_line(frame, event, _):
-            if frame.f_code.co_filename != raftly.__file__:
+            if os.path.dirname(frame.f_code.co_filename) != os.path.dirname(raftly.__file__):
                 return None
-            if event == "line" and frame.f_lineno not in lines and not failed:
-                lines.add(frame.f_lineno)
+            line = frame.f_code.co_filename, frame.f_lineno
+            if event == "line" and line not in lines and not failed:
+                lines.add(line)
                 if not other_thread.submit(holds_in_child, lambda: client.get("child").value == "child").result():
-                    failed.append(frame.f_lineno)
+                    failed.append(line)
             return fork_at_line
 
         with echo_client() as client, concurrent.futures.ThreadPoolExecutor(1) as other_thread:

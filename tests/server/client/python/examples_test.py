@@ -8,6 +8,7 @@ from support import ROOT, TIMEOUT, Cluster, main, run
 import raftly
 
 OUTPUTS = {
+    "follow.py": r"east 5432\nwest 6432\n",
     "keys.py": r"blue\nred 1\nb'\\x89PNG'\n",
     "leader.py": r"running report\nrunning cleanup\nthere is no leader\n",
     "lock.py": r"invoice 1 for ada, fencing token (\d+)\ninvoice 2 for bob, fencing token \1\n",

@@ -45,6 +45,44 @@ class Arguments(unittest.TestCase):
             self.assertRaises(raftly.Error, client.put, "k", "v", lease=None)
         self.assertEqual(server.requests, [])
 
+    def test_spaces_around_addresses_do_not_prevent_a_failover(self):
+        with ScriptedServer(SUM) as server:
+            for scheme in ("", "http://"):
+                setting = f"{unused_address()}, {scheme}{server.address}\n"
+                self.assertEqual(raftly.Client(setting.split(","), deadline=LONG).add("k").value, "7")
+
+    def test_address_that_could_fail_only_at_a_failover_is_refused_at_once(self):
+        for invalid in ("node 2:1", "node2:1 node3:1", "no\tde:1", "a..b:1", " "):
+            self.assertRaises(raftly.Error, raftly.Client, [":1", invalid])
+
+    def test_value_or_request_that_is_too_long_is_refused_without_a_request(self):
+        limit = 1 << 20
+        with ScriptedServer(SUM) as server, raftly.Client([server.address], deadline=LONG) as client:
+            writes = (client.put, client.append, lambda k, v: client.transact({}, [{"op": "put", "key": k, "value": v}]))
+            for write in writes:
+                for value in (bytes(limit + 1), "x" * (limit + 1), "\u00e9" * (limit // 2 + 1)):
+                    with self.assertRaisesRegex(raftly.Error, "value is too long") as raised:
+                        write("k", value)
+                    self.assertEqual(raised.exception.status, 413)
+            steps = [{"op": "put", "key": "k", "value": "x" * limit}] * 9
+            self.assertRaisesRegex(raftly.Error, "request is too long", client.transact, {}, steps)
+            self.assertEqual((server.requests, server.index_requests), ([], 0))
+            client.put("k", bytes(limit))
+            client.append("k", "\1" * limit)
+
+    def test_token_from_a_file_is_accepted_or_refused_without_showing_it(self):
+        with ScriptedServer(SUM) as server:
+            raftly.Client([server.address], token="\ufeffsecret\r\n", deadline=LONG).get("k")
+        self.assertEqual(server.requests[0].headers["authorization"], "Bearer secret")
+        for token, cause in (("\n", "white space"), ('secret\n{"name":"a"}\n', "several lines"), ("secret\0", "ASCII")):
+            with self.assertRaisesRegex(raftly.Error, cause) as raised:
+                raftly.Client([":1"], token=token)
+            self.assertNotIn("secret", str(raised.exception))
+
+    def test_error_names_a_ca_file_that_cannot_be_loaded(self):
+        for ca in ("/no/such/file", __file__, "/"):
+            self.assertRaisesRegex(raftly.Error, f"from {ca}: ", raftly.Client, ["https://localhost:1"], ca=ca)
+
     def test_one_address_without_a_list_is_refused_with_advice(self):
         self.assertRaisesRegex(raftly.Error, "list of addresses", raftly.Client, "localhost:8001")
 
@@ -303,7 +341,7 @@ class Requests(unittest.TestCase):
             calls = [
                 lambda: raftly.Client(["[:1"]),
                 lambda: raftly.Client([":1"], ca="/no/such/file"),
-                lambda: raftly.Client([":1"], token="secret\n"),
+                lambda: raftly.Client([":1"], token="secret\nmore"),
                 lambda: raftly.Client(["a..b:1"]).status(),
                 lambda: client.put("k", 5),
                 lambda: client.put("k", "\ud800"),

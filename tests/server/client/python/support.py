@@ -6,6 +6,7 @@ import itertools
 import os
 import pathlib
 import random
+import shutil
 import socket
 import subprocess
 import sys
@@ -44,6 +45,13 @@ def raw_event_stream(events):
 
 class Unfinished(bytes):
     """The beginning of a response, after which a ScriptedServer stays silent."""
+
+
+class ByRequest:
+    """An answer of a ScriptedServer that a function chooses from the request."""
+
+    def __init__(self, choose):
+        self.choose = choose
 
 
 class ReceivedRequest:
@@ -118,6 +126,8 @@ class ScriptedServer:
             else:
                 answer = self._answers[min(len(self.requests), len(self._answers) - 1)]
                 self.requests.append(asked)
+        if isinstance(answer, ByRequest):
+            answer = answer.choose(asked)
         if callable(answer):
             answer = answer()
         if answer == RESET:
@@ -224,15 +234,32 @@ class Cluster:
     def directory(self, node):
         return pathlib.Path(self._directory.name, str(node))
 
-    def start(self, node, server=None):
-        peers = ",".join(f"node{other}=127.0.0.1:{self._grpc[other]}" for other in range(3) if other != node)
-        http_peers = ",".join(f"node{other}=127.0.0.1:{self._http[other]}" for other in range(3))
+    def start(self, node, server=None, origin=None):
+        """With `origin`, which is the flag -restore or -join, the node knows no peers."""
+        others = [] if origin else [other for other in range(3) if other != node]
+        peers = ",".join(f"node{other}=127.0.0.1:{self._grpc[other]}" for other in others or [node])
+        http_peers = ",".join(f"node{other}=127.0.0.1:{self._http[other]}" for other in sorted([node, *others]))
         arguments = [server or program("raftly-server"), "-id", f"node{node}"]
         arguments += ["-grpc-addr", f"127.0.0.1:{self._grpc[node]}", "-http-addr", self.addresses[node]]
         arguments += ["-data-dir", self.directory(node), "-peers", peers, "-http-peers", http_peers]
-        arguments += ["-election-timeout", "400", "-heartbeat", "80", *self._flags]
+        arguments += ["-election-timeout", "400", "-heartbeat", "80", *self._flags, *filter(None, [origin])]
         with open(f"{self._directory.name}/{node}.err", "ab") as errors:
             self._processes[node] = subprocess.Popen(arguments, stdout=errors, stderr=errors)
+
+    def backup(self):
+        path = pathlib.Path(self._directory.name, "backup")
+        run(program("raftly-client"), ",".join(self.addresses), "backup", path)
+        return path
+
+    def restore(self, backup):
+        """Replaces the cluster by a new one at the same addresses."""
+        for node in range(3):
+            self.kill(node)
+        for node in range(3):
+            shutil.rmtree(self.directory(node))
+            self.start(node, origin=f"-join=http://{self.addresses[0]}" if node else f"-restore={backup}")
+            check = [program("raftly-server"), "-health-check", f"http://{self.addresses[node]}/readyz"]
+            assert eventually(lambda: time.sleep(0.1) or subprocess.run(check, capture_output=True).returncode == 0)
 
     def metric(self, name):
         """Returns the sum of a metric over all nodes that respond."""
