@@ -48,11 +48,14 @@ void RaftCore::TransferIfStopping() {
 }
 
 // Chooses the voter that should become leader, or returns an empty id if none qualifies. Prefers voters whose last
-// call has not failed, then those whose state machine is not stalled, then those whose disk is not full, and then the
-// most up-to-date log. If `requested` is not empty, only that node is considered.
+// call has not failed, then those whose state machine is not stalled, then those whose disk is not full, then those
+// that have answered last, and then the most up-to-date log. If `requested` is not empty, only that node is considered.
 NodeId RaftCore::ChooseTransferTarget(const NodeId& requested) const {
   const auto rank = [this](const Progress& one) {
-    return std::tuple(one.last_call_failed(), one.apply_stalled(), one.space(), log().last().index - one.match());
+    // Count whole heartbeats, because the last peer to answer the same heartbeat is merely the one furthest away.
+    const auto silence = (now_ - one.last_contact()) / config_.timings.heartbeat;
+    return std::tuple(one.last_call_failed(), one.apply_stalled(), one.space(), silence,
+                      log().last().index - one.match());
   };
   NodeId best;
   const Progress* best_progress = nullptr;

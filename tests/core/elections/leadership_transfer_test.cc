@@ -218,6 +218,24 @@ TEST(LeadershipTransfer, WithoutANamedTargetItAvoidsAPeerWhoseLastCallFailed) {
   EXPECT_EQ(TakeTimeoutNowCalls(a).at(0).to, "c");
 }
 
+TEST(LeadershipTransfer, WithoutANamedTargetItAvoidsAPeerThatHasMissedAHeartbeat) {
+  for (const bool silent_peer_is_ahead : {false, true}) {
+    auto a = ElectedLeader({.servers = 5});
+    if (silent_peer_is_ahead) {
+      a.Propose();
+      a.AnswerFrom("b", Accept(1));
+      a.TakeCalls();
+    }
+    a.Wait(a.core().timings().heartbeat);
+    for (const char* peer : {"c", "d"}) {
+      a.AnswerFrom(peer, Accept(1));
+      a.Wait(1ms);
+    }
+    a.Step(StopBegun{});
+    EXPECT_EQ(EventsOfType<LeadershipTransferEvent>(a.events).at(0).to, "c") << "d is only further away";
+  }
+}
+
 TEST(LeadershipTransfer, ANodeWithLessDiskSpaceThanTheLeaderCannotBeTheTarget) {
   auto a = ElectedLeader();
   a.Propose();
