@@ -27,6 +27,9 @@ install(FILES ../CHANGELOG.md ../README.md ../THIRD_PARTY_NOTICES DESTINATION ${
         COMPONENT manuals)
 install(DIRECTORY ../server/client/python/raftly DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT manuals
         PATTERN __pycache__ EXCLUDE)
+# Errors and the health report name pages of the manual.
+install(DIRECTORY ../docs DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT manuals
+        FILES_MATCHING PATTERN *.md PATTERN site EXCLUDE)
 install(FILES ../LICENSE DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME copyright COMPONENT manuals)
 
 # Only the Debian package contains the component `debian`.

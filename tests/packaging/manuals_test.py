@@ -1,8 +1,10 @@
 """Checks the man pages and the shell completion that the build generates from the help texts."""
 
 import gzip
+import pathlib
 import re
 import shutil
+import tempfile
 import unittest
 
 from support import TIMEOUT, main, program, run
@@ -50,6 +52,15 @@ class ManualsTest(unittest.TestCase):
             words = iter(re.sub(r"\\&|\\f[BR]", "", page).replace("\\-", "-").replace("\\e", "\\").split())
             help_text = re.sub(r"^(example:|usage:|exit status$)", "", run(program(name), "--help"), flags=re.M)
             self.assertEqual([word for word in help_text.split() if word not in words], [], name)
+
+    def test_every_page_of_the_manual_that_a_program_names_is_installed(self):
+        named = {page.decode() for name in PROGRAMS
+                 for page in re.findall(rb"(?<![/\w])docs/[a-z/_-]+\.md", program(name).read_bytes())}
+        self.assertIn("docs/operations/recovery.md", named)
+        with tempfile.TemporaryDirectory() as prefix:
+            run("cmake", "-DCMAKE_INSTALL_COMPONENT=manuals", f"-DCMAKE_INSTALL_PREFIX={prefix}", "-P",
+                MANUALS / "cmake_install.cmake")
+            self.assertEqual([page for page in named if not pathlib.Path(prefix, "share/doc/raftly", page).exists()], [])
 
     def test_no_heading_of_a_man_page_is_repeated(self):
         for name in PROGRAMS:

@@ -48,6 +48,11 @@ class InstalledClient(unittest.TestCase):
         version = self.python("-c", "import importlib.metadata as m, raftly; raftly.Client; print(m.version('raftly'))")
         self.assertIn(f"project(raftly VERSION {version.strip()} ", (ROOT / "CMakeLists.txt").read_text())
 
+    def test_contains_and_names_the_licence_of_the_project(self):
+        [metadata] = self.home.glob("venv/lib/*/site-packages/raftly-*.dist-info")
+        self.assertIn("License-Expression: MIT", (metadata / "METADATA").read_text())
+        self.assertEqual((metadata / "licenses/LICENSE").read_text(), (ROOT / "LICENSE").read_text())
+
     def test_type_hints_are_complete_and_correct(self):
         self.python("-m", "mypy", "--strict", "--python-version", "3.9", FOLDER / "raftly")
 
