@@ -15,8 +15,10 @@ for directory in "$@"; do
 done
 (cd "$files" && sha256sum --check SHA256SUMS)
 
-if ! gh release view "$tag" >/dev/null 2>&1; then
+if gh release view "$tag" >/dev/null 2>&1; then
+  gh release upload "$tag" --clobber "$files"/*
+else
+  # An immutable release accepts no files once it is published, so it must be created with them.
   awk -v heading="## [${tag#v}]" '/^## / { inside = index($0, heading) == 1; next } inside' "$changelog" |
-    gh release create "$tag" --verify-tag --title "Raftly ${tag#v}" --notes-file -
+    gh release create "$tag" --verify-tag --title "Raftly ${tag#v}" --notes-file - "$files"/*
 fi
-gh release upload "$tag" --clobber "$files"/*

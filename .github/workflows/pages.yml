@@ -47,8 +47,12 @@ jobs:
           git add --all
           git commit --quiet --allow-empty --message "Publish $GITHUB_REF_NAME"
           git push origin HEAD:refs/heads/gh-pages
+      # A rerun still sees the artifacts of earlier attempts, and the deployment refuses two of the same name.
       - uses: actions/upload-pages-artifact@v5
         with:
+          name: github-pages-${{ github.run_attempt }}
           path: build/pages
       - id: deploy
         uses: actions/deploy-pages@v5
+        with:
+          artifact_name: github-pages-${{ github.run_attempt }}

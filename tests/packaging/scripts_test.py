@@ -335,6 +335,17 @@ class UnitTest(unittest.TestCase):
             self.assertEqual(once.exists(), remains)
 
 
+class PublishTest(FakeSystemTest):
+    def test_new_release_is_created_with_its_files(self):
+        # A release that is immutable accepts no files after it has been published.
+        self.add("gh", 'case $2 in create) cat >/dev/null; echo "$@" ;; *) exit 1 ;; esac')
+        subprocess.run("touch raftly.deb && sha256sum raftly.deb >SHA256SUMS", shell=True, check=True, cwd=self.root)
+        result = subprocess.run([ROOT / "packaging/publish.sh", "v0.1.0", self.root], capture_output=True, text=True,
+                                env={"PATH": f"{self.root}/bin:{os.environ['PATH']}"})
+        self.assertEqual(result.returncode, 0, result.stderr)
+        self.assertRegex(result.stdout, r"release create v0.1.0 .*/SHA256SUMS .*/raftly.deb\n")
+
+
 class MacosTest(FakeSystemTest):
     def test_make_test_runs_and_says_what_it_has_left_out(self):
         self.add("uname", "echo Darwin")
