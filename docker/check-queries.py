@@ -271,7 +271,7 @@ def check_healthy_panels():
     expected = expected_of_the_process(head) | expected_of_the_load(head, follower) | {
         "Health": {"": 0},
         "Failures tolerated": {"": 1},
-        "Problems": {},
+        "Problems": {"none ": 0},
         "Leader": {head: 2},
         "Leaders": {"leaders": 1},
         "Nodes up": {"up": 3},

@@ -90,9 +90,12 @@ services:
     image: grafana/grafana:12.4.11
     environment:
       GF_SECURITY_ADMIN_USER: admin
+      # Grafana stores the password at its first start, and ignores this variable afterwards.
       GF_SECURITY_ADMIN_PASSWORD: ${GRAFANA_PASSWORD:-admin}
       GF_ANALYTICS_REPORTING_ENABLED: "false"
       GF_ANALYTICS_CHECK_FOR_UPDATES: "false"
+      GF_ANALYTICS_CHECK_FOR_PLUGIN_UPDATES: "false"
+      GF_PLUGINS_PREINSTALL_DISABLED: "true"
       GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /etc/grafana/dashboards/raftly.json
     ports: ["${RAFTLY_BIND:-127.0.0.1}:3000:3000"]
     volumes:

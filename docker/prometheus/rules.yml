@@ -1,11 +1,12 @@
 # Recording rules for the Grafana dashboard, and alerting rules. Each Prometheus job is one cluster, so several clusters
-# can share a Prometheus. rules_test.yml tests every alert; docker/check.sh runs these tests.
+# can share a Prometheus. A job's name must begin with "raftly": a cluster that is down has no metrics by which to
+# recognize it. rules_test.yml tests every alert; docker/check.sh runs these tests.
 groups:
   - name: raftly-recorded
     rules:
       # Number of leaders. The second operand makes it 0 instead of missing when no node can be scraped.
       - record: raftly:leaders:count
-        expr: sum by (job) (raftly_state == bool 2) or sum by (job) (up{job="raftly"} * 0)
+        expr: sum by (job) (raftly_state == bool 2) or sum by (job) (up{job=~"raftly.*"} * 0)
       - record: raftly:leader_changes:increase10m
         expr: max by (job) (increase(raftly_leader_changes_total[10m]))
       - record: raftly:wal_fsync_ms:p99_5m
@@ -93,7 +94,7 @@ groups:
       - alert: RaftlyNodeDown
         expr: >-
           max by (job, node) (raftly:health_problem{kind="node_unreachable"})
-          or max by (job, node) (up{job="raftly"}) == 0
+          or max by (job, node) (up{job=~"raftly.*"}) == 0
         for: 30s
         labels: { severity: warning }
         annotations:
@@ -120,7 +121,7 @@ groups:
       - alert: RaftlyQuorumLost
         expr: >-
           max by (job) (raftly:health_problem{kind="no_quorum"})
-          or max by (job) (up{job="raftly"}) == 0
+          or max by (job) (up{job=~"raftly.*"}) == 0
         for: 15s
         labels: { severity: critical }
         annotations:
@@ -204,7 +205,7 @@ groups:
           summary: "{{ $value | humanizePercentage }} of the writes fail"
 
       - alert: RaftlyRestarting
-        expr: changes(process_start_time_seconds{job="raftly"}[15m]) > 3
+        expr: changes(process_start_time_seconds{job=~"raftly.*"}[15m]) > 3
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.node }} started {{ $value | printf \"%.0f\" }} times in 15 minutes"

@@ -181,6 +181,31 @@ tests:
                 The cluster keeps working while a majority of its nodes is running. If this node has lost its data
                 directory, replace it as a member.
 
+  # -- Every job whose name begins with "raftly" is a cluster. Other jobs are not. --
+  - name: dead cluster with its own job
+    interval: 5s
+    input_series:
+      - { series: 'up{job="raftly-eu",node="node1"}', values: '0x60' }
+      - { series: 'process_start_time_seconds{job="raftly-eu",node="node1"}', values: '1700000000+5x4' }
+      - { series: 'up{job="postgres",node="db"}', values: '0x60' }
+      - { series: 'process_start_time_seconds{job="postgres",node="db"}', values: '1700000000+5x4' }
+    promql_expr_test:
+      - { expr: 'raftly:leaders:count', eval_time: 2m, exp_samples: [{ labels: 'raftly:leaders:count{job="raftly-eu"}', value: 0 }] }
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: RaftlyQuorumLost
+        exp_alerts:
+          - exp_labels: { job: raftly-eu, severity: critical }
+            exp_annotations: { summary: "No majority of the voters is available: writes fail" }
+      - eval_time: 2m
+        alertname: RaftlyNodeDown
+        exp_alerts: [{ exp_labels: { job: raftly-eu, node: node1, severity: warning }, exp_annotations: *down1 }]
+      - eval_time: 2m
+        alertname: RaftlyRestarting
+        exp_alerts:
+          - exp_labels: { job: raftly-eu, node: node1, severity: warning }
+            exp_annotations: { summary: "node1 started 4 times in 15 minutes" }
+
   # -- If one of three nodes is down, RaftlyNodeDown fires but RaftlyQuorumLost does not. A 10-second restart fires no
   # alert. --
   - name: one node down

@@ -3,8 +3,8 @@ providers:
   - name: raftly
     type: file
     disableDeletion: true
-    # Changes in the browser are lost when Grafana restarts. To keep them, export the dashboard to docker/grafana/dashboards/.
-    allowUiUpdates: true
+    # To keep changes that you have made in the browser, export the dashboard to docker/grafana/dashboards/.
+    allowUiUpdates: false
     updateIntervalSeconds: 30
     options:
       path: /etc/grafana/dashboards
