@@ -20,7 +20,7 @@ add_library(raftly_server_lib STATIC
 target_link_libraries(raftly_server_lib PUBLIC raftly_api raftly_data_dir raftly_library prometheus-cpp::core PRIVATE raftly_base raftly_grpc raftly_json raftly_listener absl::str_format absl::strings)
 target_compile_definitions(raftly_server_lib PRIVATE RAFTLY_VERSION="${PROJECT_VERSION}")
 
-add_executable(raftly-server main.cc)
+add_executable(raftly-server main.cc signals.cc)
 if(TARGET mimalloc AND NOT RAFTLY_SANITIZE)
   # Link mimalloc first, so that all libraries use it as their malloc. Sanitizers bring their own allocator.
   target_link_libraries(raftly-server PRIVATE mimalloc)

@@ -1,6 +1,4 @@
 // raftly-server: one node of a cluster (docs/configuration.md).
-#include <fcntl.h>
-#include <poll.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -15,7 +13,6 @@
 #include <optional>
 #include <string>
 #include <system_error>
-#include <thread>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
@@ -40,13 +37,13 @@
 #include "server/app/offline/restore.h"
 #include "server/app/remedy.h"
 #include "server/app/server.h"
+#include "server/app/signals.h"
 #include "server/http/engine/fd_limit.h"
 #include "transport/grpc/grpc_versions.h"
 
 namespace raftly {
 namespace {
 
-constexpr std::chrono::seconds kStopTimeout{5};
 // Before the process exits, it waits at most this long for its last log lines to be written.
 constexpr std::chrono::nanoseconds kLogFlushTimeout = std::chrono::seconds(1);
 
@@ -83,50 +80,6 @@ int CheckHealthOf(const Options& options) {
     Fail(absl::InternalError("unknown exception (this is a bug)"));
   }
   std::abort();
-}
-
-// Blocks SIGINT, SIGTERM and SIGHUP, so that Serve() can receive them with sigwait(), and returns that set. Call it
-// before starting any thread, because threads inherit the signal mask.
-sigset_t BlockSignals() {
-  sigset_t stop;
-  sigemptyset(&stop);
-  sigaddset(&stop, SIGINT);
-  sigaddset(&stop, SIGTERM);
-  sigaddset(&stop, SIGHUP);
-  sigset_t blocked = stop;
-  sigaddset(&blocked, SIGALRM);  // for ExitOnSecondSignal()
-  pthread_sigmask(SIG_BLOCK, &blocked, nullptr);
-  std::signal(SIGPIPE, SIG_IGN);
-  // Ignore the signal that is sent when a file reaches the size limit (ulimit -f). The write then fails with an error,
-  // which the Raft log handles like a full disk.
-  std::signal(SIGXFSZ, SIG_IGN);
-  // Delay an abort, for example from a failed RAFTLY_CHECK, by 100 ms. This gives the logging thread time to write the
-  // lines that explain the cause.
-  std::signal(SIGABRT, [](int) { poll(nullptr, 0, 100); });
-  return stop;
-}
-
-// Whether SIGHUP should stop the server, which is the case if the server runs in a terminal and not under nohup.
-// Otherwise SIGHUP reloads the credentials.
-bool StopsOnHangUp() {
-  struct sigaction inherited {};
-  sigaction(SIGHUP, nullptr, &inherited);
-  const int terminal = open("/dev/tty", O_RDONLY | O_NONBLOCK | O_CLOEXEC);
-  if (terminal < 0) return false;
-  close(terminal);
-  return inherited.sa_handler != SIG_IGN;
-}
-
-// During a graceful shutdown, forces an exit if another stop signal arrives or kStopTimeout passes, for example because
-// the disk hangs. This is safe, because every acknowledged write is already on disk.
-void ExitOnSecondSignal(sigset_t stop) {
-  sigaddset(&stop, SIGALRM);
-  alarm(static_cast<unsigned>(kStopTimeout.count()));
-  std::thread([stop] {
-    int signal = 0;
-    sigwait(&stop, &signal);
-    std::_Exit(1);
-  }).detach();
 }
 
 // Logs the errors of gRPC and Protobuf, at most one per minute from each place in their code.
@@ -198,10 +151,10 @@ int ExplainExit(const Logger& log, const Options& options, const absl::Status& e
 }
 
 int Serve(const Options& options) {
-  const bool stops_on_hang_up = StopsOnHangUp();
-  const sigset_t signals = BlockSignals();
+  const sigset_t blocked = BlockSignals();
   const LogFormat format = options.log_format.value_or(isatty(STDERR_FILENO) ? LogFormat::kConsole : LogFormat::kText);
   const Logger log(options.id, options.log_level, format);
+  Signals signals(blocked, log);
   for (const std::string& warning : options.warnings) log.Warn(warning);
   std::optional<GrpcLogRedirection> grpc_log;
   if (std::getenv("GRPC_VERBOSITY") == nullptr) grpc_log.emplace(GrpcErrorsTo(log));
@@ -230,12 +183,7 @@ int Serve(const Options& options) {
              {{"to_share", "-http-addr=" + ToString(Address{"0.0.0.0", options.http.port})}});
   }
   log.Info("dashboard", {{"url", DashboardUrl(options)}});
-  int signal = 0;
-  while (sigwait(&signals, &signal) == 0 && signal == SIGHUP && !stops_on_hang_up) server.ReloadCredentials();
-  log.Info("stopping", {{"signal", signal == SIGINT ? "SIGINT" : signal == SIGHUP ? "SIGHUP" : "SIGTERM"}});
-  sigset_t stop = signals;
-  sigdelset(&stop, SIGHUP);
-  ExitOnSecondSignal(stop);
+  while (signals.Await() == Signals::Request::kReload) server.ReloadCredentials();
   server.Stop();
   log.Info("stopped");
   return 0;
