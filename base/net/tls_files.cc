@@ -12,12 +12,14 @@
 #include <ctime>
 #include <fstream>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
 #include "base/net/node_certificate.h"
+#include "base/net/token_file.h"
 #include "base/secrets.h"
 
 namespace raftly {
@@ -55,7 +57,8 @@ absl::Status FlagError(const TlsFile& file, const std::string& why) {
                                                  path == file.path ? "" : "; give the file's path, not its contents"));
 }
 
-absl::StatusOr<std::string> Read(const TlsFile& file) {
+// `format` completes an error message.
+absl::StatusOr<std::string> Read(const TlsFile& file, const char* format) {
   if (file.path.empty()) return std::string();
   errno = 0;
   std::ifstream in(file.path, std::ios::binary);
@@ -66,6 +69,9 @@ absl::StatusOr<std::string> Read(const TlsFile& file) {
     text.append(buffer.data(), static_cast<size_t>(in.gcount()));
   }
   if (text.size() > kMaxFileBytes) return FlagError(file, "the file is larger than 16 MiB");
+  // Some tools end a PEM file with a zero byte, but no text has one inside.
+  if (text.find_first_not_of('\0', text.find('\0')) != std::string::npos)
+    return FlagError(file, absl::StrCat("the file is binary or UTF-16; save it as ", format));
   // Editors on Windows may begin a file with a byte order mark.
   if (in.eof()) return std::string(absl::StripPrefix(text, "\uFEFF"));
   const int error = errno == 0 ? EIO : errno;
@@ -181,6 +187,9 @@ absl::Status UseCertificate(SSL_CTX* context, const TlsMaterial& material, const
   const Key key(PEM_read_bio_PrivateKey(in.get(), nullptr, NoPassphrase, nullptr));
   if (key == nullptr) return FlagError(files.key, "the file contains no PEM private key without a passphrase");
   if (SSL_CTX_use_PrivateKey(context, key.get()) != 1 || SSL_CTX_check_private_key(context) != 1) {
+    const auto has_key = [&](const Certificate& one) { return X509_check_private_key(one.get(), key.get()) == 1; };
+    if (std::any_of(chain.begin() + 1, chain.end(), has_key))
+      return FlagError(files.certificate, "the certificate of the key must come first, before its authorities");
     return FlagError(files.key, absl::StrCat("is not the key of the certificate in ", files.certificate.path));
   }
   return absl::OkStatus();
@@ -293,14 +302,27 @@ absl::StatusOr<SslContext> NewSslContext(const TlsMaterial& material, const TlsF
   return context;
 }
 
-absl::StatusOr<std::string> ReadTlsFile(const TlsFile& file) { return Read(file); }
+absl::StatusOr<std::string> ReadTlsFile(const TlsFile& file) { return Read(file, "UTF-8"); }
+
+absl::StatusOr<std::string> ReadTokenFile(const TlsFile& file) {
+  absl::StatusOr<std::string> token = ReadTlsFile(file);
+  if (!token.ok() || file.path.empty()) return token;
+  absl::StripAsciiWhitespace(&*token);
+  if (token->empty()) return FlagError(file, "the file is empty");
+  const char* const advice = "; it must contain only the token, which is the first line that -new-token prints";
+  if (std::ranges::any_of(*token, absl::ascii_iscntrl))
+    return FlagError(file, absl::StrCat("the file has several lines or a control character", advice));
+  if (absl::StrContains(*token, R"("sha256")"))
+    return FlagError(file, absl::StrCat("the file has an entry for -tokens", advice));
+  return token;
+}
 
 absl::StatusOr<TlsMaterial> ReadTlsFiles(const TlsFiles& files) {
   TlsMaterial material;
   for (const auto& [file, into] :
        {std::pair(&files.certificate, &material.certificate), std::pair(&files.key, &material.key),
         std::pair(&files.ca_certificates, &material.ca_certificates)}) {
-    auto text = Read(*file);
+    auto text = Read(*file, "PEM in UTF-8");
     if (!text.ok()) return text.status();
     *into = *std::move(text);
   }

@@ -115,6 +115,9 @@ size_t SnapshotDecoder::DecodePart(std::string_view bytes, OnBlock on_block) {
 
 size_t SnapshotDecoder::TakeHeader(std::string_view bytes) {
   const std::string_view magic = bytes.substr(0, kMagicBytes);
+  for (const char* compressed : {"\x1F\x8B", "\x28\xB5\x2F\xFD", "\xFD\x37zXZ", "BZh"}) {  // gzip, zstd, xz, bzip2
+    if (magic.starts_with(compressed)) return Fail("this file is compressed; decompress it first");
+  }
   if (magic != kSnapshotMagic.substr(0, magic.size())) return Fail("this is not a Raftly snapshot");
   if (bytes.size() < kMagicBytes + kSizeBytes) return NeedMore(kMagicBytes + kSizeBytes);
   const size_t size = GetBigEndian<uint32_t>(bytes, kMagicBytes);

@@ -6,6 +6,7 @@
 #include <filesystem>
 #include "absl/strings/str_cat.h"
 #include "base/secrets.h"
+#include "base/shell_quoted.h"
 #include "raft/state/errors.h"
 #include "server/app/offline/addresses.h"
 #include "server/app/offline/format_0/migration.h"

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/net/token_file.h"
 #include "library/randomness.h"
 #include "raft/node/joiner.h"
 #include "raft/state/errors.h"
@@ -27,7 +28,7 @@ namespace {
 using std::chrono::milliseconds;
 
 // Time limits for the steps of a shutdown. With kGracefulStopTimeout, their sum must stay below the 5 s after which
-// main.cc forces an exit.
+// signals.cc forces an exit.
 constexpr milliseconds kDrain{2000};             // how long a shutdown waits for requests in progress
 constexpr milliseconds kFinalDrainTimeout{500};  // how long a shutdown waits to send the last responses
 // How long a starting server waits for a leader before it accepts clients. An election usually takes less time.
@@ -98,7 +99,7 @@ class Server::Impl {
 
   absl::Status Start() {
     if (!credentials_.status().ok()) return credentials_.status();
-    const absl::StatusOr<std::string> join_token = ReadJoinToken(options_);
+    const absl::StatusOr<std::string> join_token = ReadTokenFile(options_.join_token);
     if (!join_token.ok()) return join_token.status();
     // Bind the HTTP port first, so that a server started twice by mistake fails before it touches the data directory.
     if (auto status = http_.Bind(); !status.ok()) return status;

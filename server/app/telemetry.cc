@@ -9,6 +9,9 @@
 namespace raftly {
 namespace {
 
+// Clients choose the method and the path. The journal would split a line that has both in full.
+constexpr size_t kMaxLoggedRequestBytes = 200;
+
 NodeLogger::Advice AdviceOf(const Options& options) {
   const RemedyFormatter remedy_formatter = RemedyFormatterOf(options);
   const auto describe = [remedy_formatter](const Remedy& remedy, const Members& members) {
@@ -26,8 +29,9 @@ LogFields FieldsOfSender(const HttpRequest* request) {
 void WriteAccessLog(const Logger& log, const CompletedRequest& served) {
   if (!log.IsEnabled(LogLevel::kDebug)) return;
   const auto us = std::chrono::duration_cast<std::chrono::microseconds>(served.took).count();
-  LogFields fields = {{"method", std::string(served.method)},
-                      {"path", std::string(served.target.substr(0, served.target.find('?')))},
+  const std::string_view path = served.target.substr(0, served.target.find('?'));
+  LogFields fields = {{"method", std::string(served.method.substr(0, kMaxLoggedRequestBytes))},
+                      {"path", std::string(path.substr(0, kMaxLoggedRequestBytes))},
                       {"status", std::to_string(served.status)},
                       {"us", std::to_string(us)}};
   for (LogField& field : FieldsOfSender(served.request)) fields.push_back(std::move(field));
@@ -36,9 +40,9 @@ void WriteAccessLog(const Logger& log, const CompletedRequest& served) {
 
 // Logs a request for the audit log (docs/security.md). Omits its query and headers, because they may contain secrets.
 void WriteAuditLine(const Logger& log, LogLevel level, std::string_view what, const HttpRequest& request, int status) {
-  constexpr size_t kMaxRequest = 200;
   LogFields fields = FieldsOfSender(&request);
-  fields.emplace_back("request", absl::StrCat(request.method, " ", std::string(request.path())).substr(0, kMaxRequest));
+  fields.emplace_back("request",
+                      absl::StrCat(request.method, " ", std::string(request.path())).substr(0, kMaxLoggedRequestBytes));
   fields.emplace_back("status", std::to_string(status));
   log.Write(level, what, fields);
 }

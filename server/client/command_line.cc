@@ -206,12 +206,13 @@ class ArgumentReader {
     return absl::OkStatus();
   }
 
-  // Parses the rest of the command line. Stores the flags that `verb` accepts, and returns all other words as operands.
-  // Negative numbers such as -5, and all words after "--", are operands. Any other word that looks like a flag is an
-  // error: after an unset shell variable, as in "put k $value -ttl=5", it would become the value.
-  absl::StatusOr<std::vector<std::string>> TakeOperands(Verb verb) {
-    const FlagTable::Rows accepted = CommandFlags(command_, verb);
+  // Parses the rest of the command line. Stores the flags that the verb accepts, and returns the other words as
+  // operands. Negative numbers such as -5, and all words after "--", are operands. Any other word that looks like a
+  // flag is an error: after an unset shell variable, as in "put k $value -ttl=5", it would become the value.
+  absl::StatusOr<std::vector<std::string>> TakeOperands(const VerbSpec& spec) {
+    const FlagTable::Rows accepted = CommandFlags(command_, spec.verb);
     std::vector<std::string> operands;
+    std::string meant;  // for "-values false": "-values=false"
     while (at_ < words_.size()) {
       if (words_[at_] == "--") {
         operands.insert(operands.end(), words_.begin() + static_cast<std::ptrdiff_t>(at_) + 1, words_.end());
@@ -221,12 +222,23 @@ class ArgumentReader {
         operands.push_back(Take());
         continue;
       }
-      if (const std::string name = FlagNameIn(words_[at_]); command_flags_.contains(name)) {
+      const std::string& word = words_[at_];
+      const std::string name = FlagNameIn(word);
+      const bool is_known = flags_.rows().contains(name);
+      if (command_flags_.contains(name)) {
         if (absl::Status status = CheckCommandFlag(name, accepted); !status.ok()) return status;
       }
-      if (absl::Status status = TakeFlag(); !status.ok()) return status;
+      if (absl::Status status = TakeFlag(); !status.ok()) {
+        if (is_known || operands.size() >= spec.min_operands) return status;
+        return absl::InvalidArgumentError(absl::StrCat(status.message(), " (a key or value like this must follow --)"));
+      }
+      const bool took_no_value = &word == &words_[at_ - 1] && !absl::StrContains(word, '=');
+      if (took_no_value && left() > 0 && (words_[at_] == "true" || words_[at_] == "false"))
+        meant = absl::StrCat(word, "=", words_[at_]);
     }
-    return operands;
+    // In "put KEY -if-absent true", the word can only be the value.
+    if (meant.empty() || operands.size() <= spec.min_operands) return operands;
+    return absl::InvalidArgumentError(absl::StrCat("write ", meant, ", or put -- before the argument"));
   }
 
   size_t left() const { return words_.size() - at_; }
@@ -431,7 +443,7 @@ absl::StatusOr<ClientCommand> ParseClientCommand(const std::vector<std::string>&
   if (verb == verbs.end())
     return absl::InvalidArgumentError(UnknownName("command", WithoutSecrets(word), CommandsLike(word)));
   command.verb = verb->second.verb;
-  const auto operands = words.TakeOperands(command.verb);
+  const auto operands = words.TakeOperands(verb->second);
   if (!operands.ok()) return operands.status();
   if (command.endpoints.empty()) {
     if (absl::Status status = TakeFromEnvironment(environment, command); !status.ok()) return status;
@@ -495,9 +507,9 @@ Keys:
   txn [FILE]              run a transaction: JSON as in POST /api/txn, from FILE
                           or standard input
   import [FILE]           load the output of list -all -json from FILE or
-                          standard input; overwrites keys, deletes nothing, is
-                          not atomic, keeps the remaining times to live, and
-                          skips keys with a lease
+                          standard input, up to 1 GiB; overwrites keys, deletes
+                          nothing, is not atomic, keeps the remaining times to
+                          live, and skips keys with a lease
 
 Leases:
   lock NAME [-ttl SECONDS] [-wait SECONDS] [-close] -- COMMAND...

@@ -8,17 +8,21 @@
 #include <functional>
 #include <future>
 #include <iostream>
-#include <iterator>
 #include <memory>
 #include <utility>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
+#include "base/flags.h"
 #include "base/json.h"
 #include "base/json_bytes.h"
 #include "base/json_writer.h"
+#include "base/net/token_file.h"
 #include "base/readable.h"
+#include "base/shell_quoted.h"
 #include "base/terminal.h"
 #include "base/utf8.h"
 #include "raftly/client.h"
@@ -39,22 +43,20 @@ using Verb = ClientCommand::Verb;
 constexpr int kMaxListRestarts = 3;
 constexpr int kDeleteBatchKeys = 100;  // a transaction may have 128 steps
 
-absl::StatusOr<std::string> TokenOf(const ClientCommand& command) {
-  if (command.token_file.empty()) return std::string();
-  auto token = ReadTlsFile({"token-file", command.token_file});
-  if (token.ok()) absl::StripAsciiWhitespace(&*token);
-  return token;
-}
-
-// Reads a file, or standard input for "-".
-absl::StatusOr<std::string> ReadInput(const std::string& path) {
+// Reads a file, or standard input for "-". Fails as soon as there are more than `limit` bytes.
+absl::StatusOr<std::string> ReadInput(const std::string& path, size_t limit) {
   std::ifstream file;
   if (path != "-") file.open(path, std::ios::binary);
   std::istream& in = path == "-" ? std::cin : file;
+  const std::string name = path == "-" ? "standard input" : path;
   std::string text;
-  for (char chunk[1 << 16]; in.read(chunk, sizeof chunk).gcount() > 0;)
-    text.append(chunk, static_cast<size_t>(in.gcount()));
-  if (!in.eof() || std::ferror(stdin) != 0) return absl::InvalidArgumentError(path + ": cannot be read");
+  for (char chunk[1 << 16]; in.read(chunk, sizeof chunk).gcount() > 0;) {
+    const auto size = static_cast<size_t>(in.gcount());
+    if (text.size() + size > limit)
+      return absl::InvalidArgumentError(absl::StrCat(name, " is too long: the limit is ", limit >> 20, " MiB"));
+    text.append(chunk, size);
+  }
+  if (!in.eof() || std::ferror(stdin) != 0) return absl::InvalidArgumentError(name + ": cannot be read");
   return text;
 }
 
@@ -90,16 +92,17 @@ absl::StatusOr<std::string> Fields(const std::string& body) {
   return out;
 }
 
-std::string ToText(const client::TransactionResult& result) {
-  std::string out = absl::StrCat("succeeded: ", result.succeeded ? "true" : "false", "\nindex: ", result.index);
-  if (result.value_dropped) out += "\nthe results are no longer stored";
+std::vector<std::string> ToLines(const client::TransactionResult& result) {
+  std::vector<std::string> lines = {result.succeeded ? "succeeded: true" : "succeeded: false",
+                                    absl::StrCat("index: ", result.index)};
+  if (result.value_dropped) lines.emplace_back("the results are no longer stored");
   for (const auto& step : result.results) {
-    absl::StrAppend(&out, "\n", step.op, " ", step.key,
-                    step.value          ? " = " + Shown(*step.value)
-                    : step.version == 0 ? " not found"
-                                        : "");
+    lines.push_back(absl::StrCat(step.op, " ", step.key,
+                                 step.value          ? " = " + Shown(*step.value)
+                                 : step.version == 0 ? " not found"
+                                                     : ""));
   }
-  return out;
+  return lines;
 }
 
 std::string JsonLine(const client::Change& change) {
@@ -136,10 +139,15 @@ std::string JsonLine(const client::Lease& lease, bool details) {
 }
 
 std::string ToText(const client::Lease& lease) {
-  std::string out =
-      absl::StrCat("lease ", lease.id, ": ", lease.remaining.count(), " of ", lease.ttl.count(), " ms left");
-  for (const std::string& key : lease.keys) absl::StrAppend(&out, "\n", key);
-  return out;
+  return absl::StrCat("lease ", lease.id, ": ", lease.remaining.count(), " of ", lease.ttl.count(), " ms left");
+}
+
+// Escapes line breaks as WithoutControlCharacters escapes the other control characters.
+std::string OnOneLine(const std::string& text) { return absl::StrReplaceAll(text, {{"\n", "\\u000a"}}); }
+
+// Returns a flag that users can paste into a shell.
+std::string FlagToCopy(const char* flag, const std::string& value) {
+  return absl::StrCat(flag, LooksLikeFlag(value) ? "=" : " ", ShellQuoted(value));
 }
 
 std::string WithoutNewline(std::string text) {
@@ -182,7 +190,7 @@ class Runner {
  private:
   absl::Status Execute() {
     if (command_.verb == Verb::kVerify) return PrintReport(VerifyBackup(command_.file), out_);
-    auto token = TokenOf(command_);
+    auto token = ReadTokenFile({"token-file", command_.token_file});
     if (!token.ok()) return token.status();
     if (command_.verb == Verb::kBackup) return Backup(*token);
     if (command_.verb == Verb::kHealth) return Health(*token);
@@ -261,7 +269,7 @@ class Runner {
                           absl::StrCat("OK: done at version ", value->version, "; the value is no longer stored"));
     }
     const client::KeyValue found{command_.key, value->value, value->version, value->lease, value->remaining};
-    PrintLine(command_.json ? JsonLine(found, /*with_value=*/true) : ToText(found));
+    PrintText(command_.json ? JsonLine(found, /*with_value=*/true) : ToText(found));
     return absl::OkStatus();
   }
 
@@ -269,6 +277,8 @@ class Runner {
     if (!lease.ok()) return lease.status();
     const std::string text = command_.verb == Verb::kLeaseGrant ? absl::StrCat(lease->id) : ToText(*lease);
     PrintLine(command_.json ? JsonLine(*lease, command_.verb == Verb::kLeaseShow) : text);
+    if (command_.json) return absl::OkStatus();
+    for (const std::string& key : lease->keys) PrintLine(key);
     return absl::OkStatus();
   }
 
@@ -305,12 +315,12 @@ class Runner {
   }
 
   absl::Status PutStandardInput(client::Client& client, const client::WriteOptions& write) {
-    const std::string value{std::istreambuf_iterator<char>(std::cin), std::istreambuf_iterator<char>()};
-    if (std::ferror(stdin) != 0) return absl::InvalidArgumentError("standard input cannot be read");
+    const auto value = ReadInput("-", client::kMaxValueSize);
+    if (!value.ok()) return value.status();
     // In a pipeline, empty input usually means that the previous command has failed.
-    if (value.empty() && !command_.allow_empty)
+    if (value->empty() && !command_.allow_empty)
       return absl::InvalidArgumentError("standard input is empty; to store an empty value, add -allow-empty");
-    return Put(client, value, write);
+    return Put(client, *value, write);
   }
 
   // Does not print the value, which may be a secret.
@@ -366,9 +376,9 @@ class Runner {
       if (!page->next) return absl::OkStatus();
       if (!command_.all) {
         const std::string& last = *page->next;
-        const bool can_be_copied = last == WithoutControlCharacters(last) && last.find_first_of("'\t\n") == last.npos;
-        const std::string after = can_be_copied ? "-after '" + last + "' or " : "";
-        PrintMessages(err_, "raftly-client: there are more keys: use " + after + "-all\n");
+        const bool can_be_copied = last == WithoutControlCharacters(last) && last.find_first_of("\t\n") == last.npos;
+        const std::string more = "there are more keys: use -all";
+        can_be_copied ? PrintMessage(more + ", or", FlagToCopy("-after", last)) : PrintMessage(more);
         return absl::OkStatus();
       }
       options.after = *page->next;
@@ -382,7 +392,7 @@ class Runner {
   }
 
   absl::Status Import(client::Client& client) {
-    const auto lines = ReadInput(command_.file);
+    const auto lines = ReadInput(command_.file, kMaxImportBytes);
     if (!lines.ok()) return lines.status();
     const auto count = ImportKeys(client, *lines);
     if (!count.ok()) return count.status();
@@ -397,14 +407,15 @@ class Runner {
   }
 
   absl::Status Transact(client::Client& client, const client::WriteOptions& write) {
-    const auto body = ReadInput(command_.file);
+    const auto body = ReadInput(command_.file, client::kMaxRequestSize);
     if (!body.ok()) return body.status();
     const auto answer = client.TransactJson(*body, write);
     if (!answer.ok()) return answer.status();
     const auto result = client::ReadTransactionResult(*answer);
     if (!result.ok()) return result.status();
     if (!result->succeeded) code_ = ExitCode::kConditionFailed;
-    PrintLine(command_.json ? WithoutNewline(*answer) : ToText(*result));
+    for (const std::string& line : command_.json ? std::vector{WithoutNewline(*answer)} : ToLines(*result))
+      PrintLine(line);
     return absl::OkStatus();
   }
 
@@ -413,7 +424,7 @@ class Runner {
     if (!body.ok()) return body.status();
     const auto shown = command_.json ? WithoutNewline(*body) : Fields(*body);
     if (!shown.ok()) return shown.status();
-    PrintLine(*shown);
+    PrintText(*shown);
     return absl::OkStatus();
   }
 
@@ -441,8 +452,8 @@ class Runner {
       return absl::InternalError(
           absl::StrCat("invalid response from the server: ", std::string(read.status().message())));
     }
-    PrintLine(command_.json ? WithoutNewline(answer->body) : read->text);
-    if (!command_.json && !read->hint.empty()) PrintMessages(err_, "raftly-client: " + read->hint + "\n");
+    PrintText(command_.json ? WithoutNewline(answer->body) : read->text);
+    if (!command_.json && !read->hint.empty()) PrintMessage(read->hint);
     return absl::OkStatus();
   }
 
@@ -451,7 +462,7 @@ class Runner {
     if (!endpoints.ok()) return endpoints.status();
     const auto health = FetchHealth(**endpoints, command_.deadline);
     if (!health.ok()) return health.status();
-    PrintLine(command_.json ? WithoutNewline(health->json) : health->text);
+    PrintText(command_.json ? WithoutNewline(health->json) : health->text);
     code_ = health->code;
     return absl::OkStatus();
   }
@@ -482,7 +493,18 @@ class Runner {
     return absl::OkStatus();
   }
 
-  void PrintLine(std::string text) {
+  // At a terminal, a key or value with a line break must not look like two keys.
+  void PrintLine(std::string text) { PrintText(out_is_terminal_ ? OnOneLine(text) : std::move(text)); }
+
+  // `to_copy` ends the message. At a terminal, it gets a line of its own, because wrapping would change it.
+  void PrintMessage(const std::string& message, const std::string& to_copy = {}) {
+    const std::string text = "raftly-client: " + OnOneLine(message);
+    if (to_copy.empty()) return PrintMessages(err_, text + "\n");
+    const std::string before = isatty(fileno(err_)) != 0 ? Wrapped("", text, 2) + "  " : text + " ";
+    std::fprintf(err_, "%s\n", WithoutControlCharacters(before + to_copy).c_str());
+  }
+
+  void PrintText(std::string text) {
     if (out_is_terminal_) text = WithoutControlCharacters(text);
     std::fwrite(text.data(), 1, text.size(), out_);
     std::fputc('\n', out_);
@@ -504,15 +526,16 @@ class Runner {
     if (version && *version > 0) absl::StrAppend(&message, " (the key's version is ", *version, ")");
     if (version && *version == 0) message += " (the key does not exist)";
     const bool may_retry = !key.empty() && !client::IsTooLateToRetry(status);
+    std::string to_copy;
     if (code == ExitCode::kUnknown && may_retry) {
-      absl::StrAppend(&message, " (to find out whether it was applied, run the command again with -idempotency-key ",
-                      key, ")");
+      message += " (to find out whether it was applied, run the command again with";
+      to_copy = FlagToCopy("-idempotency-key", key) + ")";
     }
     if (code == ExitCode::kUnknown && !may_retry && command_.verb != Verb::kImport) {
       const char* check = IsMembershipCommand(command_.verb) ? "member list" : "get";
       absl::StrAppend(&message, " (the outcome is unknown; check it with \"", check, "\")");
     }
-    PrintMessages(err_, "raftly-client: " + message + "\n");
+    PrintMessage(message, to_copy);
     if (!remedy_.empty()) std::fprintf(err_, "  %s\n", WithoutControlCharacters(remedy_).c_str());
     return code;
   }

@@ -10,6 +10,7 @@
 #include <random>
 #include <set>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
@@ -68,6 +69,15 @@ bool RejectsOnlyThisAttempt(int status) {
   return status == 401 || status == 403 || status == 408 || status == 410 || status == 507;
 }
 
+absl::Status CheckSendable(const Request& request) {
+  if (std::max({request.target.size(), request.idempotency_key.size(), request.body.size()}) > kMaxRequestSize)
+    return absl::InvalidArgumentError("the request is too long: the limit is 8 MiB");
+  // httplib would omit such a header, and a retry would then execute the write again.
+  if (std::ranges::any_of(request.idempotency_key, absl::ascii_iscntrl))
+    return absl::InvalidArgumentError("the idempotency key contains a line break or another control character");
+  return absl::OkStatus();
+}
+
 absl::Status NotDone(const std::string& why) { return absl::UnavailableError(why); }
 absl::Status Unknown(const std::string& why) { return absl::DeadlineExceededError(why); }
 
@@ -103,6 +113,8 @@ bool IsUntrustedCertificate(httplib::Error error) {
 }
 
 absl::StatusOr<Endpoint> ParseEndpoint(std::string_view text) {
+  const auto stripped = absl::StripAsciiWhitespace({text.data(), text.size()});
+  text = {stripped.data(), stripped.size()};
   if (text.find("://") == text.npos) {
     auto address = ParseAddress(text.substr(0, text.size() - text.ends_with('/')));
     if (!address.ok()) return address.status();
@@ -165,6 +177,7 @@ const Endpoint& Endpoints::at(size_t index) const { return endpoints_[index].end
 absl::StatusOr<Response> Endpoints::Send(const Request& request, Clock::time_point deadline, bool is_retry,
                                          const std::stop_token& stop) {
   using Verdict = Attempt::Verdict;
+  if (absl::Status status = CheckSendable(request); !status.ok()) return status;
   const Clock::time_point begin = Clock::now();
   const bool read = request.idempotency_key.empty() && !request.at_most_once;
   bool unknown = is_retry;  // whether a server may have executed the request in an earlier attempt
@@ -209,6 +222,7 @@ absl::StatusOr<Response> Endpoints::Send(const Request& request, Clock::time_poi
 }
 
 absl::StatusOr<Response> Endpoints::SendWrite(Request& request, Clock::time_point deadline) {
+  if (absl::Status status = CheckSendable(request); !status.ok()) return status;
   // A key with an index comes from the error of an earlier call, whose outcome stays unknown if this one fails.
   if (absl::StrContains(request.idempotency_key, kIndexSeparator)) return Send(request, deadline, /*is_retry=*/true);
   std::optional<uint64_t> index = RecentIndex();

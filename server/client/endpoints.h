@@ -38,6 +38,12 @@ using Clock = std::chrono::steady_clock;
 // Timeout for one attempt at one server: the server's own deadline of five seconds, plus one second for the network.
 inline constexpr std::chrono::seconds kMaxAttemptTimeout{6};
 
+// The limits of the HTTP API (docs/api.md#limits). The client checks them too: a server closes the connection while a
+// much longer request is still being sent, which would look like an outage.
+inline constexpr size_t kMaxValueSize = size_t{1} << 20;
+inline constexpr size_t kMaxRequestSize = size_t{8} << 20;
+inline constexpr size_t kMaxTransactionSteps = 128;
+
 // Returns true at `time`, or false as soon as `stop` is requested.
 bool SleepUntil(Clock::time_point time, const std::stop_token& stop);
 // The pause that the header Retry-After asks for; zero without that header.
@@ -51,7 +57,7 @@ struct Endpoint {
 };
 
 // Parses "host:port", ":port", "http://host:port" or "https://host:port", with an optional '/' at the end. A URL
-// without a port has that of its scheme.
+// without a port has that of its scheme. Ignores spaces around the address, as after the comma in a list.
 absl::StatusOr<Endpoint> ParseEndpoint(std::string_view text);
 // Returns InvalidArgument if an access token would cross the network unencrypted on its way to `endpoint`.
 // `override_option` names the option that disables this check, for use in the error message.

@@ -9,6 +9,9 @@
 
 namespace raftly {
 
+// The whole input is checked before the first write, so it has to fit into memory.
+inline constexpr size_t kMaxImportBytes = size_t{1} << 30;
+
 struct ImportCount {
   size_t imported = 0;
   size_t skipped = 0;  // the keys that had a lease

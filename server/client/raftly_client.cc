@@ -4,6 +4,7 @@
 #include <random>
 #include <utility>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "base/json.h"
 #include "base/json_bytes.h"
@@ -53,6 +54,8 @@ absl::StatusOr<Response> Perform(Endpoints& endpoints, Request request, const Wr
   return answer;
 }
 
+absl::Status ValueTooLong() { return absl::InvalidArgumentError("the value is too long: the limit is 1 MiB"); }
+
 // Rejects the options that only a write to a single key can obey, so that they are not silently dropped.
 absl::Status CheckOnlyIdempotencyKey(const WriteOptions& options) {
   if (!options.if_version && options.lease == 0 && !options.ttl) return absl::OkStatus();
@@ -81,6 +84,9 @@ absl::StatusOr<Lease> LeaseFromResponse(const absl::StatusOr<Response>& answer) 
 
 absl::StatusOr<std::unique_ptr<Client>> Client::Open(ClientOptions options) {
   if (options.endpoints.empty()) return absl::InvalidArgumentError("no server address is given");
+  absl::StripAsciiWhitespace(&options.token);
+  if (std::ranges::any_of(options.token, absl::ascii_iscntrl))
+    return absl::InvalidArgumentError("the token has several lines or a control character");
   std::vector<Endpoint> parsed;
   for (const std::string& text : options.endpoints) {
     auto endpoint = ParseEndpoint(text);
@@ -124,6 +130,7 @@ absl::StatusOr<VersionedValue> Client::Get(const std::string& key, const ReadOpt
 
 absl::StatusOr<uint64_t> Client::Put(const std::string& key, const std::string& value, const WriteOptions& options) {
   if (key.empty()) return absl::InvalidArgumentError("the key is empty");
+  if (value.size() > kMaxValueSize) return ValueTooLong();
   Request request = Write("PUT", key, value, options);
   request.is_json = false;
   request.target += "?raw";
@@ -145,6 +152,7 @@ absl::StatusOr<VersionedValue> Client::Add(const std::string& key, int64_t delta
 
 absl::StatusOr<VersionedValue> Client::Append(const std::string& key, const std::string& bytes,
                                               const WriteOptions& options) {
+  if (bytes.size() > kMaxValueSize) return ValueTooLong();
   std::string body = "{";
   AppendBytesField(body, "append", bytes);
   absl::StrAppend(&body, LifetimeFields(options.lease, options.ttl), "}");
@@ -165,6 +173,9 @@ absl::StatusOr<Page> Client::List(const ListOptions& options, const std::stop_to
 }
 
 absl::StatusOr<TransactionResult> Client::Transact(const Transaction& transaction, const WriteOptions& options) {
+  const auto too_long = [](const Step& step) { return step.value.size() > kMaxValueSize; };
+  if (std::ranges::any_of(transaction.then, too_long) || std::ranges::any_of(transaction.otherwise, too_long))
+    return ValueTooLong();
   const auto answer = TransactJson(ToJson(transaction), options);
   if (!answer.ok()) return answer.status();
   return ReadTransactionResult(*answer);

@@ -3,11 +3,9 @@
 #include <algorithm>
 #include <vector>
 
-#include "absl/strings/ascii.h"
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "absl/strings/str_replace.h"
+#include "base/shell_quoted.h"
 
 namespace raftly {
 namespace {
@@ -68,12 +66,6 @@ Words ClientWords(const RemedyFormatter& remedy_formatter, const Remedy& remedy,
 }
 
 }  // namespace
-
-std::string ShellQuoted(const std::string& argument) {
-  const auto is_plain = [](char c) { return absl::ascii_isalnum(c) || absl::StrContains("-_=.,:/@%+", c); };
-  if (!argument.empty() && std::ranges::all_of(argument, is_plain)) return argument;
-  return absl::StrCat("'", absl::StrReplaceAll(argument, {{"'", "'\\''"}}), "'");
-}
 
 std::string RemedyFormatter::CommandFor(const Remedy& remedy, const std::map<NodeId, Member>& members) const {
   const Words words = remedy.kind == Remedy::Kind::kChangeAddresses ? RecoverWords(data_dir, remedy.nodes)

@@ -8,8 +8,6 @@
 
 namespace raftly {
 
-std::string ShellQuoted(const std::string& argument);
-
 // Builds commands from the addresses and security settings in this node's flags.
 struct RemedyFormatter {
   // Returns a call of raftly-client that goes to some of `members`, or of raftly-server -recover. Requires: the remedy

@@ -7,9 +7,9 @@
 #include <utility>
 #include <vector>
 
-#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "base/net/node_certificate.h"
+#include "base/net/token_file.h"
 #include "raftly/advanced/check.h"
 #include "server/http/engine/tls_context.h"
 
@@ -49,19 +49,10 @@ absl::Status CheckConfigFile(const Options& running, const Logger& log) {
   // The files that are in use have their own watches.
   if (!next.ok() || PathsOf(*next) == PathsOf(running)) return next.status();
   const Credentials credentials(*next, log);
-  return credentials.status().ok() ? ReadJoinToken(*next).status() : credentials.status();
+  return credentials.status().ok() ? ReadTokenFile(next->join_token).status() : credentials.status();
 }
 
 }  // namespace
-
-absl::StatusOr<std::string> ReadJoinToken(const Options& options) {
-  absl::StatusOr<std::string> token = ReadTlsFile(options.join_token);
-  if (!token.ok() || options.join_token.path.empty()) return token;
-  absl::StripAsciiWhitespace(&*token);
-  if (!token->empty()) return token;
-  return absl::InvalidArgumentError(
-      absl::StrCat("flag -join-token-file: \"", options.join_token.path, "\": the file is empty"));
-}
 
 Credentials::Credentials(const Options& options, const Logger& log) : options_(options), log_(log) {
   status_ = ReadPeers();
@@ -209,7 +200,7 @@ void Credentials::Watch(std::function<void(std::shared_ptr<const TokenTable>)> o
                        return false;
                      }});
   };
-  watch_for_next_start(options_.join_token, [this] { return ReadJoinToken(options_).status(); });
+  watch_for_next_start(options_.join_token, [this] { return ReadTokenFile(options_.join_token).status(); });
   const auto config = std::ranges::find(options_.flags.rbegin(), options_.flags.rend(), "config", &FlagValue::name);
   if (config != options_.flags.rend())
     watch_for_next_start({"config", config->value}, [this] { return CheckConfigFile(options_, log_); });

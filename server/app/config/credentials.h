@@ -22,9 +22,6 @@ namespace raftly {
 
 class TlsContext;
 
-// Returns the token in the file of -join-token-file, or an empty string without that flag.
-absl::StatusOr<std::string> ReadJoinToken(const Options& options);
-
 class Credentials {
  public:
   // Reads the certificate, key and token files named in `options`. `options` and `log` must outlive this object.

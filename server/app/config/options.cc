@@ -18,6 +18,7 @@
 #include "base/net/listener.h"
 #include "base/parse_number.h"
 #include "base/secrets.h"
+#include "base/shell_quoted.h"
 #include "library/directory.h"
 #include "raft/env/posix_files.h"
 #include "raft/storage/node_id.h"

@@ -40,6 +40,27 @@ TEST_F(Requests, OptionsThatACallCannotObeyAreNotDropped) {
   EXPECT_THAT(asked().body, HasSubstr(R"("value":"old")"));
 }
 
+TEST_F(Requests, OversizedRequestsAreRefusedWithoutBeingSent) {
+  Client& client = Answered(RawResponse(200, R"({"succeeded":true,"index":1,"results":[],"value":"","keys":[]})"));
+  const std::string largest(size_t{1} << 20, 'v'), too_long = largest + "v", huge(size_t{9} << 20, 'v');
+  const Step put{.op = Step::Op::kPut, .key = "k", .value = too_long};
+  for (const absl::Status& status :
+       {client.Put("k", too_long).status(), client.Append("k", too_long).status(), client.Get(huge).status(),
+        client.Transact({.then = {put}}).status(), client.Transact({.otherwise = {put}}).status(),
+        client.TransactJson(huge).status(), client.Delete(huge).status(), client.List({.prefix = huge}).status()}) {
+    EXPECT_TRUE(absl::IsInvalidArgument(status)) << status;
+    EXPECT_THAT(std::string(status.message()), HasSubstr("too long"));
+  }
+  EXPECT_TRUE(client.Put("k", largest).ok());
+}
+
+TEST_F(Requests, TokenMayEndWithALineBreakButNotContainOne) {
+  ASSERT_TRUE(Answered(RawResponse(200), "secret\r\n").Get("k").ok());
+  EXPECT_EQ(asked().Header("authorization"), "Bearer secret");
+  EXPECT_EQ(Client::Open({.endpoints = {":1"}, .token = "secret\nentry"}).status(),
+            absl::InvalidArgumentError("the token has several lines or a control character"));
+}
+
 TEST_F(Requests, GetReturnsValueAndVersion) {
   const auto value = Answered(RawResponse(200, "\xFF\n", "ETag: \"12\"\r\n"), "secret").Get("a/b \u2603");
   ASSERT_TRUE(value.ok()) << value.status();
