@@ -8,21 +8,20 @@ the index of the last page, every key has the value of its last change, and the 
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Callable, Generator, Iterable, Iterator, Mapping
+from collections.abc import Generator, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from types import MappingProxyType
-from typing import TYPE_CHECKING
+from typing import Callable, Optional, Union
 
 from ._errors import Error, Gone, Unavailable
 from ._results import Change, KeyValue, Page
 from ._waits import Stop, sleep
 
-if TYPE_CHECKING:
-    # Starts a watch after an id, or now. It yields changes, and the ids of events without a change. While the second
-    # argument returns true, it yields "" instead of waiting for the next event.
-    Watch = Callable[[str, Callable[[], bool]], Generator[Change | str, None, None]]
-    # The index of a log entry and all its changes, or None if the watch has nothing ready.
-    Entries = Iterator[tuple[int, list[Change]] | None]
+# Starts a watch after an id, or now. It yields changes, and the ids of events without a change. While the second
+# argument returns true, it yields "" instead of waiting for the next event.
+Watch = Callable[[str, Callable[[], bool]], Generator[Union[Change, str], None, None]]
+# The index of a log entry and all its changes, or None if the watch has nothing ready.
+Entries = Iterator[Optional[tuple[int, list[Change]]]]
 
 _RETRY_PAUSE = 0.25
 

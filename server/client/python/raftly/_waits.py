@@ -54,12 +54,26 @@ def sleep(seconds: float, stop: Stop) -> None:
             time.sleep(timeout)
 
 
+def _in_background(function: Callable[[], object], daemon: bool = True) -> Callable[[float], bool]:
+    """Returns a function that waits up to a number of seconds for `function`, and says whether it has ended."""
+    thread = threading.Thread(target=function, daemon=daemon)
+    try:
+        thread.start()
+    except RuntimeError:  # Python 3.12 starts no threads for the functions of atexit
+        function()
+        return lambda _: True
+
+    def wait(seconds: float) -> bool:
+        thread.join(seconds)
+        return not thread.is_alive()
+
+    return wait
+
+
 def clean_up_in_background(function: Callable[[], object]) -> None:
-    worker = threading.Thread(target=function, daemon=True)
-    worker.start()
-    worker.join(_CLEAN_UP_WAIT)
-    if worker.is_alive():  # Python exits only when this second thread has ended
-        threading.Thread(target=worker.join, args=(_CLEAN_UP_EXIT_DELAY,), daemon=False).start()
+    wait = _in_background(function)
+    if not wait(_CLEAN_UP_WAIT):  # Python exits only when this second thread has ended
+        _in_background(lambda: wait(_CLEAN_UP_EXIT_DELAY), daemon=False)
 
 
 def _connect(connection: http.client.HTTPConnection, limit: Limit) -> None:
@@ -76,15 +90,11 @@ def _connect(connection: http.client.HTTPConnection, limit: Limit) -> None:
         if abandoned:
             connection.close()
 
-    thread = threading.Thread(target=connect, daemon=True)
-    try:
-        thread.start()
-    except RuntimeError:  # since Python 3.12, the functions of atexit cannot start threads
-        return connection.connect()
+    wait = _in_background(connect)
     try:
         timeouts = limit.timeouts()
         while not outcome:
-            thread.join(next(timeouts))
+            wait(next(timeouts))
     except BaseException:
         abandoned = True
         if outcome:
@@ -104,8 +114,10 @@ class _LimitedSocket:
         timeouts = self.limit.timeouts()
         while True:
             self.raw.settimeout(next(timeouts))
-            with contextlib.suppress(socket.timeout):
+            try:
                 return operation(buffer)
+            except socket.timeout:
+                continue
 
     def sendall(self, data: bytes) -> None:
         rest = memoryview(data)
