@@ -36,6 +36,7 @@ using client::Clock;
 
 constexpr std::chrono::milliseconds kLockPollInterval{20};
 constexpr std::chrono::milliseconds kRewatchPause{500};
+constexpr int kQueueFrontKeys = 10;
 // A keeper releases the lock just after its command has ended. Even `-wait 0` waits for that.
 constexpr std::chrono::milliseconds kMinLockWait{500};
 // Once the key is gone, the next holder may have begun, so the command has only this time between TERM and KILL.
@@ -97,10 +98,10 @@ class QueueEntry {
         timeout.request_stop();
     };
     const std::jthread timer = wait ? std::jthread(time_out) : std::jthread();
-    while (true) {
+    for (std::string last;;) {
       // Only a reading that began after the timeout may call the lock busy.
       const bool timed_out = timeout.stop_requested();
-      const absl::StatusOr<Keys> keys = ReadQueue();
+      const absl::StatusOr<Keys> keys = ReadQueue(last, /*values=*/timed_out);
       if (!keys.ok()) return keys.status();
       const absl::StatusOr<Keys::const_iterator> own = FindOwn(*keys);
       if (!own.ok()) return own.status();
@@ -108,6 +109,9 @@ class QueueEntry {
       if (timed_out) return Busy(keys->begin()->second);
       absl::Status watched = AwaitChange(std::prev(*own)->second.key, timeout.get_token());
       if (!watched.ok() && !absl::IsOutOfRange(watched) && !absl::IsCancelled(watched)) return watched;
+      // Every write gets a higher version than ours, so no other key can get ahead of us, except by a restore.
+      const auto name = [](const auto& one) -> const std::string& { return one.second.key; };
+      last = watched.ok() ? name(*std::ranges::max_element(keys->begin(), std::next(*own), {}, name)) : "";
     }
   }
 
@@ -124,20 +128,22 @@ class QueueEntry {
   using Place = std::pair<uint64_t, std::string>;
   using Keys = std::map<Place, client::KeyValue>;
 
-  // Returns the keys that count, and our own in any case.
-  absl::StatusOr<Keys> ReadQueue() {
+  // Returns the keys that count, and our own in any case. With `last`, it omits the keys that sort after that one, if
+  // only a few come before it.
+  absl::StatusOr<Keys> ReadQueue(const std::string& last = "", bool values = false) {
     Keys keys;
     std::optional<uint64_t> index;
     for (std::optional<std::string> after = ""; after;) {
-      const auto page = client_.List({.prefix = prefix_, .after = *after, .limit = 1000});
+      const auto page = client_.List({prefix_, *after, last.empty() ? 1000 : kQueueFrontKeys, values});
       if (!page.ok()) return page.status();
+      if (page->next && *page->next < last) return ReadQueue("", values);
       if (!index) index = page->index;
       for (const client::KeyValue& found : page->keys) {
         // The keys of another lock NAME/part do not wait for this lock.
         if (found.key.find('/', prefix_.size()) != std::string::npos) continue;
         if (found.lease != 0 || found.remaining || found.key == key()) keys[{found.version, found.key}] = found;
       }
-      after = page->next;
+      after = last.empty() ? page->next : std::nullopt;
     }
     read_at_ = *index;
     return keys;

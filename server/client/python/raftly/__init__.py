@@ -68,8 +68,11 @@ _UNSUPPORTED_RETRY_TIMEOUT = 2.0
 # timeout. If the server closed the connection just as we sent a request, we could not tell whether it was executed.
 _REUSE_WITHIN = 20.0
 _MAX_IDLE = 64
+_JSON = json.JSONDecoder()  # faster than json.loads for texts as short as events
+_STREAM_READ_BYTES = 1 << 16
 _KEEP_ALIVE_RETRY_PAUSE = 0.1
 _LOCK_REWATCH_PAUSE = 0.5
+_QUEUE_FRONT_KEYS = 10
 # Timeouts stand still while the machine is suspended, so the threads of a held lease read the clock this often.
 _LEASE_POLL_INTERVAL = 0.1
 # HTTP statuses that reject only the current attempt of a write. An earlier attempt may still have succeeded.
@@ -534,7 +537,7 @@ class Client:
                         if not data:
                             yield event_id
                             continue
-                        change = json.loads(data)
+                        change, _ = _JSON.raw_decode(data)
                         yield Change(event_id, change["op"], change["key"], _data_of(change), change["version"],
                                      change.get("lease", 0), _seconds(change.get("remaining_ms")))
                         self._report_success(endpoint)
@@ -575,11 +578,9 @@ class Client:
                 with endpoint.check_origin(connection.request("GET", target, None, headers, limit)) as response:
                     if response.status != 200:
                         raise _StreamRefused(_Response(response.status, response.read(4096), response.headers))
-                    for event in _events(response):
+                    for event in _events(response, lambda: busy() and not connection.has_input()):
                         limit.deadline = math.inf
                         yield event
-                        while busy() and not connection.has_input():
-                            yield "", "", ""
             except (OSError, http.client.HTTPException) as error:
                 raise _ConnectionLost(f"no answer from {endpoint.name}: {error or type(error).__name__}") from error
         raise _ConnectionLost(f"{endpoint.name} ended the stream")
@@ -736,9 +737,10 @@ class Client:
         def stop_or_give_up() -> bool:
             return time.monotonic() >= give_up or bool(stop and stop())
 
+        last = ""
         while True:
             timed_out = time.monotonic() >= give_up  # only a reading that began after that may call the lock busy
-            index, queue = self._read_queue(name, stop, values=timed_out)
+            index, queue = self._read_queue(name, stop, last, values=timed_out)
             own = queue.get(lock.key)
             # Others skip a key that is listed without a lease, so its owner must not take the lock.
             if own and not own.lease:
@@ -753,8 +755,12 @@ class Client:
             if timed_out:
                 holder = queue[min(earlier)[1]]
                 raise Busy(f"the lock {name} is held by {holder.data.decode(errors='replace') or holder.key}")
-            with contextlib.suppress(Gone, Stopped):
+            # Every write gets a higher version than ours, so no other key can get ahead of us, except by a restore.
+            last = max(lock.key, *(key for _, key in earlier))
+            try:
                 self._await_change(max(earlier)[1], index, stop if give_up == math.inf else stop_or_give_up)
+            except (Gone, Stopped):
+                last = ""
 
     def _watch_lock(self, name: str, lock: HeldLock, index: int, started: threading.Event,
                     released: threading.Event) -> None:
@@ -774,11 +780,15 @@ class Client:
             lock.lease._lost = True
             started.set()
 
-    def _read_queue(self, name: str, stop: Stop, values: bool = False) -> Tuple[int, Dict[str, KeyValue]]:
-        """Returns the log index at which the reading began, and the keys of the queue by name."""
+    def _read_queue(self, name: str, stop: Stop, last: str = "",
+                    values: bool = False) -> Tuple[int, Dict[str, KeyValue]]:
+        """Returns the log index at which the reading began, and the keys of the queue by name. With `last`, it omits
+        the keys that sort after that one, if only a few come before it."""
         prefix = name + "/"
-        pages = [self._list(prefix, "", values=values, stop=stop)]
-        while pages[-1].next is not None:
+        pages = [self._list(prefix, "", _QUEUE_FRONT_KEYS if last else 1000, values, stop=stop)]
+        if last and pages[0].next is not None and pages[0].next < last:
+            return self._read_queue(name, stop, values=values)
+        while not last and pages[-1].next is not None:
             pages.append(self._list(prefix, pages[-1].next, values=values, stop=stop))
         # The keys of another lock NAME/part do not wait for this lock.
         queued = (found for page in pages for found in page.keys if "/" not in found.key.removeprefix(prefix))
@@ -1077,29 +1087,31 @@ def _error_for(answer: _Response) -> Error:
     return kind(answer.describe(), answer.status)
 
 
-def _events(response: http.client.HTTPResponse) -> Iterator[Tuple[str, str, str]]:
-    """Yields (event, id, data) for each complete Server-Sent Event. Ends in the child after a fork, because the child
-    would take events away from its parent."""
+def _events(response: http.client.HTTPResponse, must_not_wait: Callable[[], bool]) -> Iterator[Tuple[str, str, str]]:
+    """Yields (event, id, data) for each complete Server-Sent Event, and empty events instead of a read while
+    `must_not_wait` returns true. Ends in the child after a fork, because it would take events away from its parent."""
     fields: Dict[str, str] = {}
     process = os.getpid()
-    while True:
-        raw = response.readline()
-        if not raw.endswith(b"\n"):
-            return
-        line = raw.decode().rstrip("\r\n")
-        if not line:
-            if fields:
+    partial: List[bytes] = []  # the beginning of a line
+    while chunk := response.read1(_STREAM_READ_BYTES):
+        complete, newline, rest = chunk.rpartition(b"\n")
+        lines = []
+        if newline:
+            lines, partial = b"".join([*partial, complete]).decode().split("\n"), []
+        partial.append(rest)
+        for line in lines:
+            name, colon, value = line.rstrip("\r").partition(":")
+            if name == "data" and name in fields:
+                fields[name] += "\n" + value.removeprefix(" ")
+            elif name in ("data", "id", "event"):
+                fields[name] = value.removeprefix(" ")
+            elif fields and not name and not colon:
                 yield fields.get("event", ""), fields.get("id", ""), fields.get("data", "")
                 if os.getpid() != process:
                     return
-            fields = {}
-        elif not line.startswith(":"):
-            name, _, value = line.partition(":")
-            value = value[1:] if value.startswith(" ") else value
-            if name in ("event", "id"):
-                fields[name] = value
-            elif name == "data":
-                fields[name] = fields["data"] + "\n" + value if "data" in fields else value
+                fields = {}
+        while must_not_wait():
+            yield "", "", ""
 
 
 for _name in __all__:  # tracebacks and pickles must not name the private modules

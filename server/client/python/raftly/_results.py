@@ -70,7 +70,7 @@ class Page:
         return bool(self.keys)
 
 
-@dataclass(frozen=True)
+@dataclass(frozen=True, init=False)
 class Change(_WithValue):
     id: str  # identifies the change; pass it as `last_id` to resume a watch after it
     op: str  # "put" or "delete"
@@ -81,6 +81,11 @@ class Change(_WithValue):
     remaining: float | None = None
 
     _WHY_NO_VALUE = "the change is a delete"
+
+    # The generated constructor of a frozen class is slower, which a watch that catches up would notice.
+    def __init__(self, id: str, op: str, key: str, _data: bytes | None, version: int, lease: int = 0,
+                 remaining: float | None = None):
+        vars(self).update(id=id, op=op, key=key, _data=_data, version=version, lease=lease, remaining=remaining)
 
 
 @dataclass(frozen=True)

@@ -1,5 +1,6 @@
 """Tests Client.lock: with real nodes, and with scripted ones for failures of its watch."""
 
+import contextlib
 import json
 import os
 import signal
@@ -8,9 +9,10 @@ import sys
 import threading
 import unittest
 from unittest import mock
+from urllib.parse import parse_qsl, urlsplit
 
 from support import ROOT, TIMEOUT, Cluster, ScriptedServer, Unfinished, eventually, main
-from support import raw_event_stream, raw_response
+from support import ByRequest, program, raw_event_stream, raw_response
 
 import raftly
 
@@ -116,6 +118,56 @@ def listed(index, version=9, lease=7):
 GRANTED = REVOKED = raw_response(200, '{"id":7}')
 QUEUED = raw_response(200, "", 'ETag: "9"\r\n')
 QUIET = Unfinished(raw_event_stream("id: 9\n\n"))
+
+
+class LongQueue(unittest.TestCase):
+    """The waiter lock/7 has version 9, and lock/6 before it leaves. Thirty later waiters sort after both."""
+
+    def requests_of(self, take, holder):
+        """Returns the limits of the listings and the watched keys, until the waiter watches the holder or itself."""
+        queue = {"lock/6": 8, "lock/7": 9, **{f"lock/8{i:02}": 10 + i for i in range(30)}, **holder}
+        seen, done = [], threading.Event()
+
+        def answer(request):
+            method, target, _ = request.line.split()
+            query = dict(parse_qsl(urlsplit(target).query))
+            if target.startswith("/keys?"):
+                seen.append(int(query["limit"]))
+                keys = [{"key": key, "version": queue[key], "lease": 7} for key in sorted(queue)[:seen[-1]]]
+                last = keys[-1]["key"] if len(keys) < len(queue) else None
+                return raw_response(200, json.dumps({"keys": keys, "next": last, "index": 50}))
+            if not target.startswith("/api/watch"):
+                return QUEUED if method == "PUT" else raw_response(200, '{"id":7,"ttl_ms":3600000}')
+            seen.append(query["prefix"])
+            if query["prefix"] == "lock/6":
+                del queue["lock/6"]
+                return raw_event_stream('id: 51\ndata: {"op":"delete","key":"lock/6","version":51}\n\n')
+            done.set()
+            return QUIET
+
+        with ScriptedServer(ByRequest(answer)) as server:
+            take(server.address, done)
+            self.assertTrue(eventually(lambda: any(asked.line.startswith("DELETE") for asked in server.requests)))
+            return seen
+
+    def in_python(self, address, done):
+        client = raftly.Client([address], deadline=TIMEOUT)
+        with contextlib.suppress(raftly.Stopped), client.lock("lock", TTL, stop=done):
+            pass
+
+    def in_shell(self, address, done):
+        command = [program("raftly-client"), "-deadline", "60", address, "lock", "lock", "-ttl", "3600", "--", "cat"]
+        with subprocess.Popen(command, stdin=subprocess.PIPE, stderr=subprocess.DEVNULL) as shell:
+            done.wait(TIMEOUT)
+            shell.kill()
+
+    def test_waiter_whose_turn_has_come_reads_only_the_front(self):
+        for take in (self.in_python, self.in_shell):
+            self.assertEqual(self.requests_of(take, {}), [1000, "lock/6", 10, "lock/7"])
+
+    def test_waiter_does_not_overlook_a_holder_whose_name_sorts_last(self):
+        for take in (self.in_python, self.in_shell):
+            self.assertEqual(self.requests_of(take, {"lock/z": 2}), [1000, "lock/6", 10, 1000, "lock/z"])
 
 
 class ScriptedCluster(unittest.TestCase):

@@ -392,6 +392,12 @@ class Watching(unittest.TestCase):
             self.assertEqual(third.requests[0].headers["last-event-id"], "4.1")
             self.assertEqual(third.requests[1].headers["last-event-id"], "900")
 
+    def test_events_may_arrive_in_chunks_of_any_size(self):
+        events = ': x\r\nid:4\r\ndata: {"op":"delete",\r\ndata: "key":"\u2603","version":4}\r\n\r\n' + put("5", "b")
+        for size in (1, 2, 7, 1000):
+            with ScriptedServer(raw_event_stream(events)) as server, mock.patch("raftly._STREAM_READ_BYTES", size):
+                self.assertEqual(self.take([server.address], 2), [("4", "\u2603"), ("5", "b")])
+
     def test_continues_on_server_that_still_has_changes(self):
         gone = raw_response(410, '{"error":"the changes before index 70 are not kept"}')
         forgetful = ScriptedServer(raw_event_stream(put("4", "a") + 'event: gone\ndata: {"error":"e","oldest":70}\n\n'), gone)
