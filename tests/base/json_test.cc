@@ -3,6 +3,7 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <sys/mman.h>
 
 #include <algorithm>
 #include <array>
@@ -307,6 +308,27 @@ bool DecodesAsUtf8(std::string_view text) {
 }
 
 // IsUtf8 decides which commands are valid, so all nodes must agree on it. It checks 16 bytes at a time.
+TEST(Utf8, FindsAnInvalidByteAnywhereInALongText) {
+  std::string text;
+  while (text.size() < 3300) text += "\u20AC";
+  EXPECT_TRUE(IsUtf8(text));
+  for (char& byte : text) {
+    const char valid = std::exchange(byte, 'a');
+    EXPECT_FALSE(IsUtf8(text)) << &byte - text.data();
+    byte = valid;
+  }
+}
+
+TEST(Utf8, StopsSoonAfterAnInvalidByte) {
+  constexpr size_t kReadable = 64 << 10;
+  void* const memory = mmap(nullptr, 2 * kReadable, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+  ASSERT_EQ(mprotect(memory, kReadable, PROT_READ | PROT_WRITE), 0);
+  char* const bytes = static_cast<char*>(memory);
+  bytes[100] = '\xFF';
+  EXPECT_FALSE(IsUtf8({bytes, 2 * kReadable}));
+  munmap(memory, 2 * kReadable);
+}
+
 TEST(Utf8, AgreesWithAnIndependentValidatorAtEveryPositionInABlock) {
   const std::string edges("\0\x7F\x80\x8F\x90\x9F\xA0\xBF\xC0\xC1\xC2\xDF\xE0\xE1\xED\xEF\xF0\xF1\xF4\xF5\xFF", 21);
   std::mt19937 random(1);
