@@ -326,6 +326,8 @@ absl::StatusOr<TlsMaterial> ReadTlsFiles(const TlsFiles& files) {
     if (!text.ok()) return text.status();
     *into = *std::move(text);
   }
+  // Setting up OpenSSL takes milliseconds, which a client without TLS need not spend.
+  if (!files.configured() && files.ca_certificates.path.empty()) return material;
   const auto context = NewSslContext(material, files, true);
   if (!context.ok()) return context.status();
   return material;

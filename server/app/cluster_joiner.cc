@@ -101,7 +101,7 @@ std::string ClusterJoiner::CommandIfStoredElsewhere(const JsonObject& answer) co
 }
 
 absl::Status ClusterJoiner::SendJoinRequest(std::string& command) const {
-  const auto created = NewPeerHttpClient(url_.address, url_.secure ? dependencies_.tls.get() : nullptr);
+  const auto created = NewHttpClient(url_.address, url_.secure ? dependencies_.tls.get() : nullptr);
   if (!created.ok()) return created.status();
   httplib::Client& client = **created;
   client.set_connection_timeout(kTimeout);

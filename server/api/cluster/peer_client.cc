@@ -129,7 +129,7 @@ class PeerClient::Impl {
   }
 
   static Connection Connect(const Destination& to) {
-    auto made = NewPeerHttpClient(to.address, to.tls.get());
+    auto made = NewHttpClient(to.address, to.tls.get());
     RAFTLY_CHECK(made.ok(), "validated certificates must be usable");
     Connection client = *std::move(made);
     client->set_keep_alive(true);

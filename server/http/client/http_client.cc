@@ -1,6 +1,7 @@
 #include "server/http/client/http_client.h"
 
 #include <httplib.h>
+#include <openssl/err.h>
 
 #include <cstdlib>
 
@@ -21,6 +22,29 @@ const STACK_OF(X509) * AuthoritiesOfSystem() {
   return authorities;
 }
 
+// Whether the certificates that the server has sent lead to an authority in the store of `handshake`.
+bool HasKnownAuthority(X509_STORE_CTX* handshake) {
+  const std::unique_ptr<X509_STORE_CTX, decltype(&X509_STORE_CTX_free)> trial(X509_STORE_CTX_new(),
+                                                                              X509_STORE_CTX_free);
+  ERR_set_mark();
+  const bool known =
+      trial != nullptr &&
+      X509_STORE_CTX_init(trial.get(), X509_STORE_CTX_get0_store(handshake), X509_STORE_CTX_get0_cert(handshake),
+                          X509_STORE_CTX_get0_untrusted(handshake)) == 1 &&
+      X509_verify_cert(trial.get()) == 1;
+  ERR_pop_to_mark();
+  return known;
+}
+
+// Adds the system's authorities if they are needed, and leaves the verdict to OpenSSL's usual verification.
+int VerifyServer(X509_STORE_CTX* handshake, void* /*unused*/) {
+  if (!HasKnownAuthority(handshake)) {
+    for (int i = 0; i < sk_X509_num(AuthoritiesOfSystem()); ++i)
+      X509_STORE_add_cert(X509_STORE_CTX_get0_store(handshake), sk_X509_value(AuthoritiesOfSystem(), i));
+  }
+  return X509_verify_cert(handshake);
+}
+
 }  // namespace
 
 absl::StatusOr<std::unique_ptr<httplib::Client>> NewHttpClient(const Address& server, const TlsMaterial* tls) {
@@ -32,17 +56,10 @@ absl::StatusOr<std::unique_ptr<httplib::Client>> NewHttpClient(const Address& se
   SkipOwnHostNameCheck(*client);
   ExpectHostName(SslContextOf(*client), address.host);
   if (auto status = ConfigureSslContext(SslContextOf(*client), *tls, {}); !status.ok()) return status;
-  return client;
-}
-
-absl::StatusOr<std::unique_ptr<httplib::Client>> NewPeerHttpClient(const Address& server, const TlsMaterial* tls) {
-  auto client = NewHttpClient(server, tls);
-  if (!client.ok() || tls == nullptr) return client;
-  for (int i = 0; i < sk_X509_num(AuthoritiesOfSystem()); ++i)
-    X509_STORE_add_cert(SSL_CTX_get_cert_store(SslContextOf(**client)), sk_X509_value(AuthoritiesOfSystem(), i));
-  // Given a directory, httplib does not read the system's file.
+  SSL_CTX_set_cert_verify_callback(SslContextOf(*client), VerifyServer, nullptr);
+  // Given a directory, httplib does not read the system's file. OpenSSL reads only the directory's files that it needs.
   const char* const directory = std::getenv(X509_get_default_cert_dir_env());
-  (*client)->set_ca_cert_path("", directory != nullptr ? directory : X509_get_default_cert_dir());
+  client->set_ca_cert_path("", directory != nullptr ? directory : X509_get_default_cert_dir());
   return client;
 }
 

@@ -20,13 +20,9 @@ namespace raftly {
 
 // Creates a client for `server`. It uses HTTPS, or plain HTTP if `tls` is null. Fails only if `tls` is invalid.
 // `tls` holds the client's certificate and additional CAs to trust. The client checks that the server's certificate
-// matches the host in `server`.
+// matches the host in `server`. A process reads the system's file of authorities at most once, and only for a server
+// that no other authority vouches for.
 absl::StatusOr<std::unique_ptr<httplib::Client>> NewHttpClient(const Address& server, const TlsMaterial* tls);
-
-// Like NewHttpClient, for a server's calls to its peers. It reads the system's authorities once per process. Otherwise
-// each client would do so within the time limit of its first request, which a busy machine then misses again and again.
-// It does not use the keychain of macOS.
-absl::StatusOr<std::unique_ptr<httplib::Client>> NewPeerHttpClient(const Address& server, const TlsMaterial* tls);
 
 // Whether a Raftly server has produced `response`. Any other response, such as a proxy's own 404 or 200, says nothing
 // about the request. Treat it like a connection that broke after the request was sent.

@@ -56,25 +56,26 @@ TEST(SendToNode, RequestIsNotRepeatedIfATlsConnectionClosesJustAfterIt) {
   EXPECT_EQ(requests, 1);
 }
 
-TEST(NewPeerHttpClient, ReadsTheAuthoritiesOfTheSystemOnlyOnce) {
+TEST(NewHttpClient, ReadsTheAuthoritiesOfTheSystemOnceAndOnlyIfTheyAreNeeded) {
   const test::Authority authority("system");
   const test::Signed own = authority.Sign({.names = "IP:127.0.0.1"});
   const std::string stem = testing::TempDir() + "/authorities-" + std::to_string(getpid());
-  std::ofstream(stem + ".ca") << authority.certificate();
   std::ofstream(stem + ".pem") << own.certificate << own.key;
   httplib::SSLServer server((stem + ".pem").c_str(), (stem + ".pem").c_str());
   const int port = server.bind_to_any_port("127.0.0.1");
   const std::jthread listener([&] { server.listen_after_bind(); });
   setenv("SSL_CERT_FILE", (stem + ".ca").c_str(), 1);
-  const TlsMaterial no_authorities;
-  const auto is_trusted = [&](auto create) {
-    return bool{create({"127.0.0.1", port}, &no_authorities).value()->Get("/")};
+  const auto is_trusted = [&](const char* host, const TlsMaterial& trust) {
+    return bool{NewHttpClient({host, port}, &trust).value()->Get("/")};
   };
 
-  EXPECT_TRUE(is_trusted(NewPeerHttpClient));
+  // If this connection read the system's file, which is still missing, the later ones would fail.
+  EXPECT_TRUE(is_trusted("127.0.0.1", {.ca_certificates = authority.certificate()}));
+  std::ofstream(stem + ".ca") << authority.certificate();
+  EXPECT_TRUE(is_trusted("127.0.0.1", {.ca_certificates = test::Authority("other").certificate()}));
   for (const char* suffix : {".ca", ".pem"}) unlink((stem + suffix).c_str());
-  EXPECT_TRUE(is_trusted(NewPeerHttpClient));
-  EXPECT_FALSE(is_trusted(NewHttpClient));
+  EXPECT_TRUE(is_trusted("127.0.0.1", {}));
+  EXPECT_FALSE(is_trusted("localhost", {}));
   unsetenv("SSL_CERT_FILE");
   server.stop();
 }
