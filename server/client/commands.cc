@@ -41,7 +41,9 @@ namespace {
 using Verb = ClientCommand::Verb;
 
 constexpr int kMaxListRestarts = 3;
-constexpr int kDeleteBatchKeys = 100;  // a transaction may have 128 steps
+// `delete -prefix` sends this many transactions at once, so that they share the syncs and messages of the log. A page
+// of a list has no room for more.
+constexpr int kConcurrentDeletes = 7;
 
 // Reads a file, or standard input for "-". Fails as soon as there are more than `limit` bytes.
 absl::StatusOr<std::string> ReadInput(const std::string& path, size_t limit) {
@@ -171,6 +173,23 @@ ExitCode CodeOf(const absl::Status& status) {
     default:
       return ExitCode::kError;
   }
+}
+
+// If several transactions fail, an unknown outcome counts most, because other errors say that nothing was executed.
+absl::Status DeleteAll(client::Client& client, const std::vector<client::KeyValue>& keys) {
+  std::vector<std::future<absl::Status>> results;
+  client::Transaction batch;
+  for (const client::KeyValue& found : keys) {
+    batch.then.push_back({.op = client::Step::Op::kDelete, .key = found.key});
+    if (batch.then.size() < client::kMaxTransactionSteps && &found != &keys.back()) continue;
+    results.push_back(std::async(
+        std::launch::async, [&client, full = std::exchange(batch, {})] { return client.Transact(full).status(); }));
+  }
+  absl::Status worst;
+  for (auto& result : results) {
+    if (absl::Status status = result.get(); worst.ok() || absl::IsDeadlineExceeded(status)) worst = std::move(status);
+  }
+  return worst;
 }
 
 class Runner {
@@ -330,7 +349,8 @@ class Runner {
   }
 
   absl::Status DeletePrefix(client::Client& client) {
-    client::ListOptions options{.prefix = command_.key, .limit = kDeleteBatchKeys, .values = false};
+    client::ListOptions options{
+        .prefix = command_.key, .limit = kConcurrentDeletes * client::kMaxTransactionSteps, .values = false};
     uint64_t deleted = 0;
     // The error omits the idempotency key of the batch, because the command can simply be repeated.
     const auto interrupted = [&](const absl::Status& why) {
@@ -339,12 +359,8 @@ class Runner {
     while (true) {
       const auto page = client.List(options);
       if (!page.ok()) return interrupted(page.status());
-      client::Transaction batch;
-      for (const client::KeyValue& found : page->keys)
-        batch.then.push_back({.op = client::Step::Op::kDelete, .key = found.key});
-      if (batch.then.empty()) break;
-      if (const auto result = client.Transact(batch); !result.ok()) return interrupted(result.status());
-      deleted += batch.then.size();
+      if (const absl::Status status = DeleteAll(client, page->keys); !status.ok()) return interrupted(status);
+      deleted += page->keys.size();
       if (!page->next) break;
       options.after = *page->next;
     }

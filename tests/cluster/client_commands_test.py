@@ -491,6 +491,24 @@ class ListTest(CommandTest):
             self.assertIn(f"limit={limit} ", server.requests[-1].line)
 
 
+class DeleteTest(CommandTest):
+    def test_prefix_of_several_pages_is_deleted_completely(self):
+        self.client.put(self.name + "0", "kept")
+        for count in (0, 128, 896, 2000):
+            keys = "".join(json.dumps({"key": f"{self.name}/{i}", "value": ""}) + "\n" for i in range(count))
+            self.finish(self.start("import"), keys)
+            self.assertEqual(self.finish(self.start("delete", self.name + "/", "-prefix")),
+                             (0, f"OK: deleted {count} keys\n"))
+            self.assertEqual([found.key for found in self.client.list(self.name).keys], [self.name + "0"])
+
+    def test_batches_are_full_and_an_unknown_outcome_is_not_hidden_by_a_refusal(self):
+        page = json.dumps({"keys": [{"key": f"k{i}", "version": 1} for i in range(256)], "next": None, "index": 9})
+        with ScriptedServer(raw_response(200, page), raw_response(504), raw_response(507)) as server:
+            status, output = self.finish(self.start("delete", "k", "-prefix", address=server.address))
+        self.assertEqual(status, 5, output)
+        self.assertEqual({len(json.loads(request.body)["then"]) for request in server.requests[1:]}, {128})
+
+
 class ImportTest(CommandTest):
     def lines(self, values):
         return "".join(json.dumps({"key": f"{self.name}/{i}", "value": value}) + "\n" for i, value in enumerate(values))
