@@ -21,7 +21,7 @@ x-node: &node
 
 x-settings: &settings
   RAFTLY_HTTP_PEERS: node1=node1:8001,node2=node2:8002,node3=node3:8003
-  RAFTLY_INITIAL_CLUSTER_STATE: ${RAFTLY_CLUSTER_STATE:-new}
+  RAFTLY_INITIAL_CLUSTER_STATE: ${RAFTLY_CLUSTER_STATE:-auto}
   # The server rejects an empty list, so the default is a name that no host can have.
   RAFTLY_ALLOWED_HOSTS: ${RAFTLY_ALLOWED_HOSTS:-none.invalid}
 

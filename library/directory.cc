@@ -93,6 +93,15 @@ absl::StatusOr<bool> HasStateFiles(FileSystem& files, const std::string& data_di
       *names, [](const std::string& name) { return !name.starts_with("raftly-") && name != "lost+found"; });
 }
 
+absl::Status CheckHasData(FileSystem& files, const NodeOptions& options) {
+  if (options.initial_cluster_state != InitialClusterState::kExisting || options.join) return absl::OkStatus();
+  const auto own_files = offline::NodeFiles(files, options.directory);
+  if (!own_files.ok() || !own_files->empty()) return own_files.status();
+  return absl::FailedPreconditionError(options.directory +
+                                       ": contains no data, although initial_cluster_state is kExisting; if the data "
+                                       "is lost, replace this member, and start it with join");
+}
+
 absl::Status ClaimState(FileSystem& files, const std::string& data_dir) {
   const auto own_files = offline::NodeFiles(files, data_dir);
   if (!own_files.ok() || !own_files->empty()) return own_files.status();

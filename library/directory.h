@@ -32,6 +32,9 @@ absl::Status ClaimDirectory(FileSystem& files, const NodeOptions& options);
 // Whether the directory for the state machine's files contains any file of the application.
 absl::StatusOr<bool> HasStateFiles(FileSystem& files, const std::string& data_dir);
 
+// Fails with FailedPrecondition if the options say that the cluster exists, but the node has no data and does not join.
+absl::Status CheckHasData(FileSystem& files, const NodeOptions& options);
+
 // Fails with FailedPrecondition, and changes nothing, if the state machine has files but the node has no log. Peers
 // would never get that data. A new state gets a marker, so that the files that Open creates do not count after an
 // interruption.

@@ -101,6 +101,7 @@ NodeConfig MakeNodeConfig(const NodeOptions& options) {
   }
   config.core.timings = {.election_timeout = options.election_timeout, .heartbeat = options.heartbeat};
   config.address_form = AddressFormOf(options);
+  config.initial_cluster_state = options.initial_cluster_state;
   config.accepts_joins = options.accept_joins;
   config.version = RAFTLY_VERSION;
   config.core.limits.bytes_in_memory = options.log_cache_bytes;

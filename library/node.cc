@@ -288,6 +288,7 @@ RunningNode::RunningNode(NodeOptions options, StateMachine& machine, std::unique
 }
 
 absl::Status RunningNode::Open() {
+  if (absl::Status status = CheckHasData(*host_.files(), options_); !status.ok()) return status;
   if (absl::Status status = ClaimDirectory(*host_.files(), options_); !status.ok()) return status;
   if (machine_->stored()) {
     if (absl::Status status = ClaimState(*host_.files(), options_.directory); !status.ok()) return status;
@@ -400,7 +401,12 @@ Node::Status RunningNode::status() const {
     result.bootstrap_blocked = absl::FailedPreconditionError(
         absl::StrCat("bootstrap is blocked: this node is empty, and a cluster exists on ",
                      absl::StrJoin(raft.bootstrap_blocked_by, ", "),
-                     "; to join it, call AddMember on its leader; if it is gone for good, restart this node"));
+                     "; to join it, start its other members, or call AddMember on its leader; if it is gone for good, "
+                     "restart this node with InitialClusterState::kNew"));
+  } else if (!raft.bootstrap_waits_for.empty()) {
+    result.bootstrap_blocked = absl::UnavailableError(absl::StrCat(
+        "bootstrap waits: this node is empty, and has no answer from ", absl::StrJoin(raft.bootstrap_waits_for, ", "),
+        "; if this is a first start, InitialClusterState::kNew skips the wait"));
   }
   if (raft.role == Role::kLeader) DescribeReplication(raft, result.members);
   return result;

@@ -337,6 +337,7 @@ Settings SettingsOf(uint64_t seed, MembershipChangeMode changing, BandwidthMode 
   SpareSmallClusters(settings, Random(Mix64(seed ^ 0x5ba2e)));
   ChooseBandwidth(settings, Random(Mix64(seed ^ 0xba2d71d)), bandwidth);
   ChooseLongPause(settings, Random(Mix64(seed ^ 0x1a7e)));
+  if (Random(Mix64(seed ^ 0xa070)).Chance(500)) settings.initial_cluster_state = InitialClusterState::kAuto;
   return settings;
 }
 

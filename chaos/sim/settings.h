@@ -94,6 +94,8 @@ struct Settings {
   bool members_may_change = true;
   bool has_cluster_id = true;  // the leader gives a new cluster a unique id
   bool has_addresses = true;   // the members in the log have addresses, although the links do not use them
+  // With kAuto, the nodes form a cluster only once all of them have been up and connected.
+  InitialClusterState initial_cluster_state = InitialClusterState::kNew;
   // How many current members a node that joins is told about. With 0, it is told about all other nodes.
   int join_contacts = 0;
   Duration change_every = std::chrono::milliseconds(1500);  // average time between membership changes

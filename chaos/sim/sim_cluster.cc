@@ -95,6 +95,7 @@ NodeConfig SimCluster::ConfigOf(int node) const {
     if (i != node) config.core.peers.push_back(ids_[i]);
     if (settings_.has_addresses) config.first_members[ids_[i]].peer_address = AddressOf(ids_[i]);
   }
+  config.initial_cluster_state = settings_.initial_cluster_state;
   config.draws_cluster_id = settings_.has_cluster_id;
   config.core.timings = settings_.timings;
   config.core.limits = settings_.limits;

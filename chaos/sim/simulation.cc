@@ -386,8 +386,8 @@ void AddStreamRun(const sim::ApplicationFactory& factory, const SimulationOption
   result.trace.insert(result.trace.end(), second.trace.begin(), second.trace.end());
 }
 
-void AddBootstrapRun(sim::AnyApplication& application, const SimulationOptions& options, SimulationResult& result) {
-  const BootstrapResult second = RunBootstrap(application, options.seed);
+void AddBootstrapRun(const SimulationOptions& options, SimulationResult& result) {
+  const BootstrapResult second = RunBootstrap(options.seed, options.protections);
   result.has_extra_run = true;
   result.state_hash = Mix64(result.state_hash ^ second.hash);
   SetViolation(result, second.violation);
@@ -495,8 +495,8 @@ SimulationResult RunSimulation(const sim::ApplicationFactory& factory, const Sim
   // If a protection is off, the likely cause is in Raft, so advice about the application would mislead.
   if (options.protections == Protections{} && result.first_violation)
     result.advice = AdviceFor(*result.first_violation);
-  if (goes_on() && options.seed % kBootstrapRunEvery == 0 && options.protections == Protections{})
-    AddBootstrapRun(*application, options, result);
+  if (goes_on() && options.seed % kBootstrapRunEvery == 0 && SuitsBootstrapRun(options.protections))
+    AddBootstrapRun(options, result);
   return result;
 }
 

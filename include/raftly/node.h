@@ -88,8 +88,8 @@ class Node {
     bool removed = false;
     std::map<NodeId, Member> members;
     absl::Status error;  // why the node has stopped; OK while it runs
-    // An error while this node is empty and may not bootstrap a cluster, because other nodes have one. The message
-    // names them, and says what to do. The node keeps running.
+    // An error while this node is empty and may not bootstrap a cluster, because other nodes have one or have not
+    // answered. The message names them, and says what to do. The node keeps running.
     absl::Status bootstrap_blocked = {};
     // The differences that this node has found while it led. They are kept until it restarts, and stop no node.
     std::map<NodeId, Difference> differences = {};
@@ -101,7 +101,7 @@ class Node {
   // Errors:
   //   InvalidArgument      an option is wrong; the message names it
   //   FailedPrecondition   the directory is in use, or belongs to another node, cluster or application; or it holds a
-  //                        database without a log, which needs Adopt()
+  //                        database without a log, which needs Adopt(); or it is empty, despite kExisting
   //   DataLoss             data is damaged or missing, and there are no peers to repair it
   //   Unavailable          the node cannot listen on its address
   //   Internal             the disk or the state machine has failed

@@ -108,6 +108,13 @@ struct HardState {
   bool operator==(const HardState&) const = default;
 };
 
+// What a node may assume when it starts on an empty data directory (docs/identity.md#bootstrap).
+enum class InitialClusterState {
+  kAuto,      // nothing: it may have lost its data, so it first makes sure that no cluster exists
+  kNew,       // this is a first start: it does not wait for peers that are silent
+  kExisting,  // its cluster exists: it refuses to start, unless it joins
+};
+
 // How much disk space is left for the log. A higher value means less space.
 enum class DiskSpace : uint32_t {
   kAvailable = 0,

@@ -124,6 +124,8 @@ void NodeLogger::WatchLeader(const RaftCore& core) {
   if (core.removed() || !core.configuration().IsMember(core.self())) return;
   if (std::exchange(warned_of_removal_, false)) log_.Warn("this node is a member of the cluster");
   if (!core.leader().empty() || leader_damper_.flapping()) return;
+  // An empty node that may not bootstrap says so itself. Its wait for a leader begins afterwards.
+  if (!core.may_bootstrap() && !core.log().last().index) return leaderless_since_.reset();
   if (now_ < std::max(*leaderless_since_, awake_since_) + SilenceLimit(core.timings())) return;
   if (!std::exchange(warned_of_no_leader_, true)) log_.Warn("no leader: waiting for a majority of the voters");
 }
@@ -273,17 +275,34 @@ void NodeLogger::On(const DirectoryLost& event) {
                      {{"peer", event.node}, HowToReplace(event.node)});
   }
   no_vote_level_ = LogLevel::kError;
-  log_.Error("this node has lost its data directory, and does not vote until a leader replaces it as a member",
-             {HowToReplace(event.node), {"see", "docs/operations/recovery.md#a-lost-data-directory"}});
+  LogFields fields = {{"see", "docs/operations/recovery.md#a-lost-data-directory"}};
+  // A node without peers knows nobody to ask, and has to restart as well.
+  if (members_ && members_->nodes.size() > 1) fields.insert(fields.begin(), HowToReplace(event.node));
+  log_.Error("this node has lost its data directory, and does not vote until a leader replaces it as a member", fields);
 }
 
 void NodeLogger::On(const BootstrapBlocked& event) {
   if (!rejections_.Allow("bootstrap blocked", now_)) return;
   warned_of_no_leader_ = true;
   log_.Warn(
-      "bootstrap is blocked: this node is empty, and a cluster exists already; to join it, add or replace this node as "
-      "a member there; if it is gone for good, restart this node",
-      {{"cluster_on", absl::StrJoin(event.by, ",")}, {"see", "docs/operations/members.md#bootstrap-is-blocked"}});
+      "bootstrap is blocked: this node is empty, and a cluster exists already; to join it, start its other members, or "
+      "add or replace this node as a member there",
+      {{"cluster_on", absl::StrJoin(event.by, ",")},
+       {"if_gone_for_good", advice_.first_start},
+       {"see", "docs/operations/members.md#bootstrap-is-blocked"}});
+}
+
+void NodeLogger::On(const BootstrapWaits& event) {
+  if (!rejections_.Allow("bootstrap waits", now_)) return;
+  warned_of_no_leader_ = true;
+  log_.Warn("bootstrap waits for all initial members: this node is empty, and they may have a cluster",
+            {{"waiting_for", absl::StrJoin(event.peers, ",")}, {"if_first_start", advice_.first_start}});
+}
+
+void NodeLogger::On(const BootstrapListens& event) {
+  log_.Info("bootstrap waits for calls from an earlier cluster",
+            {{"wait_ms", std::to_string(event.time / std::chrono::milliseconds(1))},
+             {"if_first_start", advice_.first_start}});
 }
 
 void NodeLogger::On(const ApplyStalled& event) {

@@ -26,7 +26,8 @@ class NodeLogger : public NodeObserver {
     std::function<LogField(const Remedy&, const Members&)> describe = [](const Remedy& remedy, const Members&) {
       return LogField("call", AsLibraryCall(remedy));
     };
-    bool joins = false;  // whether the settings tell this node to join a cluster
+    bool joins = false;                                     // whether the settings tell this node to join a cluster
+    std::string first_start = "InitialClusterState::kNew";  // the setting that vouches for a first start
   };
 
   // `log` must outlive this object.
@@ -52,6 +53,8 @@ class NodeLogger : public NodeObserver {
   void On(const OldCopyFound& event);
   void On(const DirectoryLost& event);
   void On(const BootstrapBlocked& event);
+  void On(const BootstrapWaits& event);
+  void On(const BootstrapListens& event);
   void On(const ApplyStalled& event);
   void On(const ApplyLags& event);
   void On(const Overloaded& event);

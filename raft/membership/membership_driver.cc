@@ -112,6 +112,7 @@ std::optional<MembershipDriver::Proposal> MembershipDriver::NextStep(const RaftC
   // member that keeps restarting would use up the space that is reserved for deletes.
   if (!next && members().nodes.size() > 1 && core.LeadsWithSpace(DiskSpace::kAvailable))
     next = RecordProgress(members(), report_for, core.log().last().index + 1, now >= record_progress_at_);
+  if (!next && MustProveClusterId() && !identity_.ClusterIdProposal()) next = members();
   if (!members_.address_changes().empty()) {
     Members moved = WithNewAddresses(next.value_or(members()), members_.address_changes());
     if (moved != members()) next = std::move(moved);
@@ -126,7 +127,7 @@ std::optional<MembershipDriver::Proposal> MembershipDriver::NextStep(const RaftC
 // member list. Returning false is always safe.
 bool MembershipDriver::IsSettled(const NodeId& self, Time now) const {
   if (members().configuration.joint() || !members().joining.empty() || !members().key_changed_by.empty()) return false;
-  if (now >= record_progress_at_ || !members_.address_changes().empty()) return false;
+  if (now >= record_progress_at_ || !members_.address_changes().empty() || MustProveClusterId()) return false;
   return std::all_of(members().nodes.begin(), members().nodes.end(), [&](const auto& entry) {
     const auto& [node, member] = entry;
     if (member.promote || member.held.index < member.restarted_at) return false;
@@ -150,6 +151,10 @@ MemberReport MembershipDriver::ReportFor(const NodeId& node, const RaftCore& cor
 }
 
 // ---- The state of the cluster --------------------------------------------------------------------------------------
+
+bool MembershipDriver::MustProveClusterId() const {
+  return config_.members_may_change && config_.protections.prove_cluster_id && !identity_.LogProvesClusterId();
+}
 
 absl::Status MembershipDriver::CheckFeatures(uint32_t features, const RaftCore& core, Time now) const {
   if ((features & ~identity_.features()) == 0) return absl::OkStatus();

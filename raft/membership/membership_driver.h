@@ -77,6 +77,8 @@ class MembershipDriver {
   void OnMembersChanged(Time now) { record_progress_at_ = now + config_.record_progress_every; }
   // Returns OK if all members support `features`, Unimplemented if one does not, and Aborted if that is not known yet.
   absl::Status CheckFeatures(uint32_t features, const RaftCore& core, Time now) const;
+  // Whether a leader still has to append member lists before any command; see NodeIdentity::LogProvesClusterId.
+  bool MustProveClusterId() const;
   // Returns whether this node may vote, or nullopt if the configuration does not decide that. It may not while the
   // configuration lists another data directory for it, because it has then lost its data, including past votes.
   std::optional<bool> VotingRight(const RaftCore& core) const;

@@ -14,8 +14,7 @@ absl::Status SaveHardState(Wal& log, const HardState& state) {
   return log.Sync();
 }
 
-// Returns the cluster id if the log proves that its entry is committed, and otherwise "". A leader appends a member
-// list only after the previous one is committed (thesis §4.1), so two lists that follow the id are such a proof.
+// Returns the cluster id if the log proves that its entry is committed, and otherwise "".
 std::string CommittedClusterId(const Wal::OpenResult& log) {
   if (log.base.index) return {};  // only the first id counts, and the snapshot has that one
   std::optional<std::string> id;
@@ -23,7 +22,7 @@ std::string CommittedClusterId(const Wal::OpenResult& log) {
   for (const Entry& entry : log.entries) {
     if (!id) {
       id = DecodeClusterId(entry);
-    } else if (DecodeConfiguration(entry) && ++later_lists == 2) {
+    } else if (DecodeConfiguration(entry) && ++later_lists == NodeIdentity::kListsThatProveId) {
       return *id;
     }
   }
@@ -92,7 +91,10 @@ absl::Status NodeIdentity::CheckAgainstLog(Wal::OpenResult& opened, const std::s
   identity_.incarnation = state.owner.incarnation;
   if (identity_.application.empty()) identity_.application = application;
   // Do not wait for the next commit: until then, the node would accept the requests of any cluster.
-  if (cluster_id().empty()) identity_.cluster_id = CommittedClusterId(opened);
+  if (std::string proven = CommittedClusterId(opened); !proven.empty()) {
+    lists_after_id_ = kListsThatProveId;
+    if (cluster_id().empty()) identity_.cluster_id = std::move(proven);
+  }
   if (identity_ == loaded) return absl::OkStatus();
   // The node can start even if the disk is too full for the identity file, because the log contains the identity too.
   const absl::Status written = WriteIdentity(files_, directory_, identity_);
@@ -121,6 +123,7 @@ absl::StatusOr<bool> NodeIdentity::OnCommitted(const Entry& entry) {
     if (auto members = DecodeMembers(entry.data.view())) {
       members_ = std::move(members);
       members_index_ = entry.index;
+      if (log_names_cluster_ && lists_after_id_ < kListsThatProveId) ++lists_after_id_;
     }
   }
   if (log_names_cluster_) return false;
@@ -140,7 +143,9 @@ std::string NodeIdentity::SnapshotConfiguration() const {
 }
 
 absl::StatusOr<bool> NodeIdentity::OnSnapshot(Index last_included, const std::string& configuration) {
-  return OnCommitted(Entry{.index = last_included, .type = EntryType::kConfig, .data = Bytes(configuration)});
+  const Entry entry{.index = last_included, .type = EntryType::kConfig, .data = Bytes(configuration)};
+  if (DecodeClusterId(entry)) lists_after_id_ = kListsThatProveId;  // a snapshot contains only what is committed
+  return OnCommitted(entry);
 }
 
 std::optional<std::string> NodeIdentity::ClusterIdProposal() const {

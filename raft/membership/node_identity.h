@@ -15,6 +15,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -63,6 +64,9 @@ class NodeIdentity {
     identity_.incarnation = NextIncarnation(known, run_id());
   }
 
+  // Returns whether they have changed. The caller must then write the identity file.
+  bool SetVetoes(Vetoes vetoes) { return std::exchange(identity_.vetoes, std::move(vetoes)) != identity_.vetoes; }
+
   uint64_t run_id() const { return fresh_.run_id; }
   const std::string& cluster_id() const { return identity_.cluster_id; }
   const std::string& incarnation() const { return identity_.incarnation; }
@@ -84,6 +88,8 @@ class NodeIdentity {
   // committed, or if FreshIds::cluster_id, the id to propose, is empty.
   // Requires: this leader has committed an entry of its own term, so it has seen any id chosen by an earlier leader.
   std::optional<std::string> ClusterIdProposal() const;
+  // Whether this node would know its cluster after a restart without the identity file, or the cluster needs no id.
+  bool LogProvesClusterId() const { return fresh_.cluster_id.empty() || lists_after_id_ >= kListsThatProveId; }
   // Returns the command which records that all nodes support `features`.
   std::string FeaturesProposal(uint32_t features) const { return EncodeConfiguration({}, features_ | features); }
 
@@ -99,6 +105,10 @@ class NodeIdentity {
   // Whether the sender of `request` may be about to bootstrap a cluster, and has addressed this node. A node with a
   // cluster must say so in a reply even if the request fails, because an error might come from a wrong address.
   bool MayComeFromEmptyNode(const Request& request) const;
+
+  // A leader appends a member list only after the previous one is committed (thesis §4.1). So this many lists that
+  // follow the cluster id in a log prove that the id is committed.
+  static constexpr int kListsThatProveId = 2;
 
  private:
   // Whether `node` is a member and `incarnation` identifies its data directory. Also returns true if we cannot tell:
@@ -122,6 +132,7 @@ class NodeIdentity {
   std::optional<Members> members_;  // members in the latest committed configuration; nullopt: there is none yet
   Index members_index_;             // index of the entry or snapshot that contains members_
   bool log_names_cluster_ = false;  // true once we have found the cluster id in a committed entry or a snapshot
+  int lists_after_id_ = 0;          // counted up to kListsThatProveId
 };
 
 }  // namespace raftly

@@ -32,6 +32,7 @@ class ApplyWatchdog {
 
   // Records the applied index from a peer's AppendRequest or AppendReply.
   void OnPeerApplied(const NodeId& peer, Index applied) { peers_[peer].applied = applied; }
+  Index AppliedBy(const NodeId& peer) const { return peers_.contains(peer) ? peers_.at(peer).applied : Index{}; }
   // Call this after each RaftCore::TakeOutput. `applied` is the last entry that this node's state machine has applied.
   // For `exports`, see SnapshotDriver::waits_for_application.
   Verdict Check(Time now, Index applied, const RaftCore& core, bool exports = false);

@@ -1,5 +1,7 @@
 #include "raft/node/bootstrap_driver.h"
 
+#include <algorithm>
+#include <chrono>
 #include <set>
 #include <string>
 #include <utility>
@@ -8,14 +10,49 @@
 #include "raft/state/errors.h"
 
 namespace raftly {
+namespace {
+
+BootstrapRule::Caution CautionOf(const NodeConfig& config) {
+  // A member that has lost its peer calls again within this time, and one that must campaign first a little later.
+  constexpr Duration kReconnectTime = std::chrono::milliseconds(1500);
+  const Protections& protections = config.core.protections;
+  // A node that joins has no vote to protect. And without membership changes, nobody could give a vote back.
+  const bool can_be_admitted = config.members_may_change && protections.new_directory_cannot_vote;
+  if (config.initial_cluster_state == InitialClusterState::kNew || config.core.joins || !can_be_admitted) return {};
+
+  BootstrapRule::Caution caution{.every_veto_suspends_vote = protections.veto_suspends_vote,
+                                 .votes_only_after_asking = protections.wait_for_peers};
+  if (protections.listen_before_bootstrap)
+    caution.listens_for = kReconnectTime + 2 * config.core.timings.election_timeout;
+  for (const NodeId& peer : config.core.peers) {
+    const auto member = config.first_members.find(peer);
+    const bool is_local = config.address_form == AddressForm::kHostAndPort && member != config.first_members.end() &&
+                          IsLoopbackAddress(member->second.peer_address);
+    if (protections.wait_for_peers && !is_local) caution.must_answer.insert(peer);
+  }
+  return caution;
+}
+
+}  // namespace
 
 // ---- The rule -------------------------------------------------------------------------------------------------------
 
 void BootstrapDriver::Start() {
   const NodeConfig& config = parts_.config;
-  // A sole initial member has nobody to ask. Without cluster ids, nobody could veto.
-  if ((config.core.peers.empty() && !config.core.joins) || config.fresh_ids.cluster_id.empty()) return;
-  rule_.emplace(config.core.self, config.core.peers, Now());
+  if (config.fresh_ids.cluster_id.empty()) return;  // without cluster ids, nobody could veto
+  const Vetoes& vetoes = parts_.identity.identity().vetoes;
+  if (!vetoes.empty() && (config.core.joins || !IsEmpty())) {
+    // Step() may not have recorded the suspension in the log before the restart.
+    const auto& members = parts_.member_table.current()->nodes;
+    const auto self = members.find(config.core.self);
+    if (self == members.end() || self->second.incarnation != parts_.identity.incarnation())
+      parts_.node.StepCore(VotingRightChanged{.granted = false});
+  }
+  const BootstrapRule::Caution caution = CautionOf(config);
+  const bool is_alone = config.core.peers.empty() && !config.core.joins;
+  if (!IsEmpty() || (is_alone && caution.listens_for == Duration::zero())) return;
+  rule_.emplace(config.core.self, config.core.peers, caution, vetoes, Now());
+  if (is_alone && vetoes.empty()) parts_.observer.OnEvent(BootstrapListens{caution.listens_for});
   Step();
 }
 
@@ -24,17 +61,29 @@ void BootstrapDriver::RestartWait() {
 }
 
 void BootstrapDriver::Step() {
-  // A vote that is suspended by now stays so until the cluster admits this node (MemberKeeper::UpdateVotingRight).
-  if (rule_ && core().log().last().index) rule_.reset();
+  if (rule_ && !IsEmpty()) {
+    // A vote that is suspended by now stays so until the cluster admits this node (MemberKeeper::UpdateVotingRight).
+    // The log records that in the same write as its first entries.
+    if (!rule_->LastingVetoes().empty()) parts_.node.StepCore(VotingRightChanged{.granted = false});
+    rule_.reset();
+  }
+  lost_directory_ = rule_ && rule_->lost_directory();
   if (!IsBootstrapping()) return;
-  if (rule_->MayBootstrap(Now()) != core().may_bootstrap())
+  const Time now = Now();
+  if (rule_->MayBootstrap(now) != core().may_bootstrap())
     parts_.node.StepCore(BootstrapRightChanged{!core().may_bootstrap()});
-  if (rule_->vote_suspended() != core().vote_suspended())
-    parts_.node.StepCore(VotingRightChanged{.granted = !rule_->vote_suspended(), .in_memory_only = true});
+  if ((rule_->IsSuspendedByVeto() || rule_->IsSuspendedBySilence(now)) != core().vote_suspended())
+    parts_.node.StepCore(VotingRightChanged{.granted = core().vote_suspended(), .in_memory_only = true});
+  if (now >= report_at_) Report(now);
 }
 
 Time BootstrapDriver::NextDeadline(Time now) const {
-  return rule_ && !core().may_bootstrap() ? rule_->NextDeadline(now) : kNever;
+  return IsBootstrapping() && !core().may_bootstrap() ? std::min(rule_->NextDeadline(now), report_at_) : kNever;
+}
+
+Vetoes BootstrapDriver::LastingVetoes() const {
+  if (IsBootstrapping()) return rule_->LastingVetoes();
+  return core().may_vote() ? Vetoes() : parts_.identity.identity().vetoes;
 }
 
 // ---- What peers say -------------------------------------------------------------------------------------------------
@@ -50,8 +99,13 @@ void BootstrapDriver::OnReply(const NodeId& peer, const Reply& reply, Time asked
   Step();
 }
 
+void BootstrapDriver::OnJoinAttempt(const NodeId& from, const std::string& incarnation) {
+  if (rule_) rule_->OnCallWithoutCluster(from, incarnation, Now());
+}
+
 void BootstrapDriver::LookForFirstCluster(const MessageHeader& header) {
-  if (!parts_.config.members_may_change || parts_.config.cluster_exists) return;
+  const NodeConfig& config = parts_.config;
+  if (rule_ || !config.members_may_change || config.initial_cluster_state == InitialClusterState::kExisting) return;
   if (ShowsSecondCluster(header, parts_.identity.identity(), *parts_.member_table.current(), core().log().last().index))
     second_cluster_ = true;
 }
@@ -82,8 +136,7 @@ absl::StatusOr<Reply> BootstrapDriver::WithRefusalAsError(absl::StatusOr<Reply> 
 void BootstrapDriver::AddClusterState(Reply& reply) const {
   const bool has_cluster = HasCluster();
   MembershipOf(reply)->has_cluster = has_cluster;
-  if (auto* identify = std::get_if<IdentifyReply>(&reply))
-    identify->is_empty = !has_cluster && !core().log().last().index;
+  if (auto* identify = std::get_if<IdentifyReply>(&reply)) identify->is_empty = !has_cluster && IsEmpty();
 }
 
 // A node that waits to join answers nothing else. But its silence would not end a veto that it has sent earlier.
@@ -91,16 +144,23 @@ bool BootstrapDriver::AsksWhetherEmpty(const Request& request) const {
   return rule_ && std::holds_alternative<IdentifyRequest>(request) && HeaderOf(request).cluster_id.empty();
 }
 
-// A leader without a cluster id is just bootstrapping, so its cluster is not the one that has suspended our vote.
-bool BootstrapDriver::ComesFromSecondCluster(const Request& request) const {
-  return IsBootstrapping() && rule_->vote_suspended() && HeaderOf(request).cluster_id.empty() &&
-         !IsVoteOrIdentify(request);
+// A leader without a cluster id is just bootstrapping. Its cluster is not the one that has suspended our vote, and its
+// entries would end the rule.
+absl::Status BootstrapDriver::CheckMayFollow(const Request& request) const {
+  if (!IsBootstrapping() || !HeaderOf(request).cluster_id.empty() || IsVoteOrIdentify(request)) return absl::OkStatus();
+  if (rule_->IsSuspendedByVeto())
+    return PeerRejectedError(core().self() + " knows of an older cluster, so it refuses to bootstrap a new one");
+  if (rule_->IsSuspendedBySilence(Now()))
+    return absl::UnavailableError(core().self() + " is still asking its peers whether they have a cluster");
+  return absl::OkStatus();
 }
 
 // ---- Clients and operators ------------------------------------------------------------------------------------------
 
 absl::Status BootstrapDriver::CheckServesClients() const {
-  return second_cluster_ ? SecondClusterError() : absl::OkStatus();
+  if (second_cluster_) return SecondClusterError();
+  if (!lost_directory_) return absl::OkStatus();
+  return absl::FailedPreconditionError("this node has lost its data directory; its log names the remedy");
 }
 
 // A node that knows a leader is a member, and only waits for its snapshot.
@@ -108,14 +168,21 @@ std::vector<NodeId> BootstrapDriver::BlockedBy() const {
   return IsBootstrapping() && core().leader().empty() ? rule_->BlockedBy(Now()) : std::vector<NodeId>();
 }
 
-void BootstrapDriver::ReportVetoes() const {
+std::vector<NodeId> BootstrapDriver::WaitsFor() const {
+  return IsBootstrapping() ? rule_->WaitsFor(Now()) : std::vector<NodeId>();
+}
+
+void BootstrapDriver::Report(Time now) {
+  report_at_ = now + BootstrapRule::kAnswerTimeout;
   if (std::vector<NodeId> by = BlockedBy(); !by.empty()) parts_.observer.OnEvent(BootstrapBlocked{std::move(by)});
+  if (std::vector<NodeId> peers = WaitsFor(); !peers.empty()) parts_.observer.OnEvent(BootstrapWaits{std::move(peers)});
 }
 
 void BootstrapDriver::FillStatus(NodeStatus& status) const {
   status.second_cluster = second_cluster_;
-  status.lost_directory = rule_ && rule_->lost_directory();
+  status.lost_directory = lost_directory_;
   status.bootstrap_blocked_by = BlockedBy();
+  status.bootstrap_waits_for = WaitsFor();
 }
 
 }  // namespace raftly

@@ -9,6 +9,7 @@
 
 #include <atomic>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -42,6 +43,8 @@ class BootstrapDriver {
   // the core is taken, and no later than at NextDeadline().
   void Step();
   Time NextDeadline(Time now) const;
+  // The vetoes that the identity file must contain.
+  Vetoes LastingVetoes() const;
 
   // Whether the node is empty, and listens for vetoes. A node that joins does so only to report a lost directory.
   bool FollowsVetoes() const { return rule_.has_value(); }
@@ -56,6 +59,8 @@ class BootstrapDriver {
   void OnRequest(const Request& request, const absl::Status& error, Time now);
   // `asked_at` is no later than the time of the request. Requires: FollowsVetoes(), and `reply` has a MembershipStatus.
   void OnReply(const NodeId& peer, const Reply& reply, Time asked_at);
+  // `from` has asked to join, with the data directory `incarnation`.
+  void OnJoinAttempt(const NodeId& from, const std::string& incarnation);
   // Checks whether a misdirected request comes from an older cluster of this node; see ShowsSecondCluster.
   void LookForFirstCluster(const MessageHeader& header);
 
@@ -70,26 +75,30 @@ class BootstrapDriver {
   void AddClusterState(Reply& reply) const;
   // Whether a node that waits to join must answer `request` by saying that it is empty.
   bool AsksWhetherEmpty(const Request& request) const;
-  // Whether this node must refuse a member's request, because it knows of an older cluster than the sender's.
-  bool ComesFromSecondCluster(const Request& request) const;
+  // Returns an error if this node must refuse a member's request, because an older cluster than the sender's may exist.
+  absl::Status CheckMayFollow(const Request& request) const;
 
   // ---- Clients and operators
 
   // Returns the error with which the node refuses all clients, or OK. May be called on any thread.
   absl::Status CheckServesClients() const;
-  // Tells the observer whose vetoes keep this node waiting, if any.
-  void ReportVetoes() const;
   void FillStatus(NodeStatus& status) const;
 
  private:
   bool HasCluster() const;
+  bool IsEmpty() const { return !core().log().last().index; }
   std::vector<NodeId> BlockedBy() const;
+  std::vector<NodeId> WaitsFor() const;
+  // Tells the observer which nodes keep this one waiting, if any.
+  void Report(Time now);
   const RaftCore& core() const { return parts_.node.core(); }
   Time Now() const { return parts_.environment.loop.Now(); }
 
   const Parts parts_;
   std::optional<BootstrapRule> rule_;  // exists while this node is empty
+  Time report_at_ = Time::min();
   std::atomic<bool> second_cluster_ = false;
+  std::atomic<bool> lost_directory_ = false;  // as the rule says
 };
 
 }  // namespace raftly

@@ -169,6 +169,7 @@ void MemberKeeper::Step(Time now) {
   if (auto features = driver_.NextFeatures(core(), now)) EnqueueProposal(*std::move(features), Effect::kGrowsState);
   AdvanceChange();
   DropCommittedAddressChanges();
+  if (parts_.identity.SetVetoes(parts_.bootstrap.LastingVetoes())) SaveIdentity();
 }
 
 void MemberKeeper::AdvanceChange() {

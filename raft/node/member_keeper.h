@@ -73,8 +73,8 @@ class MemberKeeper {
   // later than at next_deadline().
   void RetryWaitingChanges();
   Time next_deadline() const { return driver_.next_deadline(); }
-  // Proposes what a leader proposes by itself: the cluster id, the features, and the next step of a change. Call it
-  // after each output of the core.
+  // Proposes what a leader proposes by itself: the cluster id, the features, and the next step of a change. Also keeps
+  // the vetoes in the identity file up to date. Call it after each output of the core.
   void Step(Time now);
   // Proposes the next step of a change, if one is due.
   void AdvanceChange();

@@ -42,8 +42,8 @@ struct NodeConfig {
   bool draws_cluster_id = true;
   // Whether this node, as leader, adds the sender of a JoinRequest to the cluster.
   bool accepts_joins = false;
-  // The operator has stated that this node's cluster exists, so the node cannot have bootstrapped a second one.
-  bool cluster_exists = false;
+  // With kExisting, the caller must refuse an empty directory. The node then cannot have bootstrapped a second cluster.
+  InitialClusterState initial_cluster_state = InitialClusterState::kAuto;
   // Creates the secret keys with which members prove their membership. Only simulations should replace this function.
   std::function<std::string()> new_admission_key = RandomAdmissionKey;
   std::string version = {};  // version of this program, which the leader shows in its status

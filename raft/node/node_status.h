@@ -36,6 +36,8 @@ struct PeerStatus {
   Time last_contact = {};       // when the peer last replied; valid if it is reachable
   uint64_t memory_limit = 0;    // the peer's NodeLimits::memory_bytes; 0: no limit, or not reported yet
   uint64_t snapshot_bytes = 0;  // how much the peer has of the snapshot that it is receiving
+  Index applied = {};           // the last entry that the peer has applied, as far as it has reported
+  uint64_t run_id = 0;          // identifies the peer's process; 0: not reported yet
 
   bool operator==(const PeerStatus&) const = default;
 };
@@ -72,6 +74,8 @@ struct NodeStatus {
   bool lost_directory = false;
   // The nodes whose veto keeps this empty node from bootstrapping a cluster (bootstrap_rule.h).
   std::vector<NodeId> bootstrap_blocked_by = {};
+  // If nobody vetoes, the peers whose silence does so.
+  std::vector<NodeId> bootstrap_waits_for = {};
   // True while this follower's calls to the leader's address are rejected, for example because another node is there.
   bool rejected_by_leader = false;
   // True if the node's state machine is corrupt, or if entries that must be applied are unreadable. Loading a snapshot

@@ -51,9 +51,8 @@ std::optional<PeerGate::Sender> PeerGate::Admit(NodeLoop::PeerRequest& item, Tim
       CheckForClone(std::move(item));
       return std::nullopt;
     case Kind::kMember:
-      if (!parts_.bootstrap.ComesFromSecondCluster(item.request)) break;
-      return answer(
-          PeerRejectedError(core().self() + " knows of an older cluster, so it refuses to bootstrap a new one"));
+      if (absl::Status status = parts_.bootstrap.CheckMayFollow(item.request); !status.ok())
+        return answer(std::move(status));
   }
   if (verdict.kind == Kind::kMember) admitted_at_ = now;
   return Sender{.is_member = verdict.kind == Kind::kMember, .proven_member = verdict.proven_member};
@@ -70,7 +69,7 @@ void PeerGate::OnMisdirected(const Request& request, const absl::Status& error) 
   const Time now = Now();
   parts_.bootstrap.LookForFirstCluster(HeaderOf(request));
   const absl::Status serves_clients = parts_.bootstrap.CheckServesClients();
-  const std::string why((serves_clients.ok() ? error : serves_clients).message());
+  const std::string why((IsSecondCluster(serves_clients) ? serves_clients : error).message());
   parts_.observer.OnEvent(RequestMisdirected{SenderOf(request), why});
   parts_.published.ShowError(now, why);
   if (parts_.bootstrap.IsBootstrapping() && IsNewDirectory(error))
@@ -218,9 +217,7 @@ void PeerGate::OnAddressChecked(const NodeId& peer, Time asked_at, absl::StatusO
   parts_.environment.loop.PostAt(Now() + pause, [this, weak = std::weak_ptr(parts_.node.KeepAlive()), peer] {
     if (const auto node = weak.lock()) CheckAddressOf(peer);
   });
-  if (!is_bootstrapping) return;
-  parts_.bootstrap.ReportVetoes();
-  parts_.node.Drain();
+  if (is_bootstrapping) parts_.node.Drain();
 }
 
 void PeerGate::OnRejectedByPeer(const NodeId& peer, const absl::Status& why) {

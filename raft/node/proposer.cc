@@ -43,16 +43,22 @@ void Proposer::Route(NodeLoop::ProposeRequest& item) {
   if (absl::Status status = parts_.bootstrap.CheckServesClients(); !status.ok()) return item.done(std::move(status));
   const RequestId id = parts_.pending.AddProposal(item.deadline, std::move(item.done));
   ForwardQueue::Command command{id, std::move(item.command), item.effect, item.deadline, item.features};
+  if (item.effect == Effect::kExpiresState) {
+    command.effect = Effect::kShrinksState;
+    return ProposeHere(std::move(command));
+  }
   if (CommandsMustWait() || ShouldForward() || !forward_queue_.empty()) return forward_queue_.Push(std::move(command));
   ProposeHere(std::move(command));
 }
 
-// Commands wait during a leadership transfer, and until a new cluster's log names its members. Otherwise a restart with
-// other settings could take this log, and its commands, into another cluster. If the disks are full, commands do not
-// wait, because the core rejects them at once with a clear error.
+// Commands wait during a leadership transfer, and until a new cluster's log names its members and proves its id.
+// Otherwise a restart with other settings, or without the identity file, could take this log and its commands into
+// another cluster. If the disks are full, commands do not wait, because the core rejects them at once with a clear
+// error.
 bool Proposer::CommandsMustWait() const {
-  return core().transferring_leadership() || (parts_.config.members_may_change && !core().configuration_index() &&
-                                              core().LeadsWithSpace(DiskSpace::kReserve));
+  const bool is_new =
+      (parts_.config.members_may_change && !core().configuration_index()) || parts_.membership.MustProveClusterId();
+  return core().transferring_leadership() || (is_new && core().LeadsWithSpace(DiskSpace::kReserve));
 }
 
 bool Proposer::ShouldForward() const {

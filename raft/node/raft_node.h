@@ -45,7 +45,8 @@ enum class Batching { kImmediate, kBatched };
 
 // Whether a command can make the state larger. If not, propose it with kShrinksState. The node then accepts it even if
 // the memory is full. On a full disk it may use the reserved space, provided that RawStateMachine::FreesSpace agrees.
-enum class Effect { kGrowsState, kShrinksState };
+// kExpiresState is the same for a command that rests on this leader's clock, so that no later leader may accept it.
+enum class Effect { kGrowsState, kShrinksState, kExpiresState };
 
 class RaftNode {
  public:
@@ -120,6 +121,9 @@ class RaftNode {
   // Once this node has caught up, pass an empty set. Otherwise it could keep trusting nodes
   // that are later removed from the cluster.
   void IntroduceMembers(std::set<NodeId> members);
+  // Reports a request to join that has not come over the transport. If `node` has a new data directory, its veto
+  // against the bootstrap of this node ends.
+  void NoteJoinAttempt(NodeId node, std::string incarnation);
   // Transfers leadership to the voter `to` (thesis §3.10). If `to` is empty, the leader chooses a voter. The transfer
   // takes at most one election timeout, during which proposals wait. `done` receives the new leader, which in rare
   // cases is not `to`.

@@ -64,6 +64,16 @@ struct BootstrapBlocked {
   std::vector<NodeId> by;
 };
 
+// This empty node may not bootstrap until the `peers` have answered. On the event loop, repeatedly.
+struct BootstrapWaits {
+  std::vector<NodeId> peers;
+};
+
+// This empty node has no peers, and listens for an earlier cluster before it bootstraps one. On the event loop, once.
+struct BootstrapListens {
+  Duration time;
+};
+
 // ---- Writes
 
 // Log entries have become durable. On the disk executor.
@@ -194,10 +204,11 @@ struct FatalError {
   absl::Status why;
 };
 
-using NodeEvent = std::variant<RaftEvent, CallFailed, RequestMisdirected, EntryRejected, ClusterIdLearned,
-                               IdentityRebuilt, OldCopyFound, DirectoryLost, BootstrapBlocked, LogSynced, BatchApplied,
-                               ProposalCompleted, ApplyStalled, ApplyLags, Overloaded, ApplyResumed, SnapshotAttempted,
-                               StreamFailed, ApplyPaused, StateLoaded, SnapshotRejected, SnapshotDamaged, StateOutdated,
-                               RepairEvent, Corruption, FilesReplaced, StatesDiffer, ScrubCompleted, FatalError>;
+using NodeEvent =
+    std::variant<RaftEvent, CallFailed, RequestMisdirected, EntryRejected, ClusterIdLearned, IdentityRebuilt,
+                 OldCopyFound, DirectoryLost, BootstrapBlocked, BootstrapWaits, BootstrapListens, LogSynced,
+                 BatchApplied, ProposalCompleted, ApplyStalled, ApplyLags, Overloaded, ApplyResumed, SnapshotAttempted,
+                 StreamFailed, ApplyPaused, StateLoaded, SnapshotRejected, SnapshotDamaged, StateOutdated, RepairEvent,
+                 Corruption, FilesReplaced, StatesDiffer, ScrubCompleted, FatalError>;
 
 }  // namespace raftly

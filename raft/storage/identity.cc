@@ -65,6 +65,7 @@ std::string EncodeIdentity(const Identity& identity) {
   Json json = {
       {"cluster_id", identity.cluster_id}, {"node_id", identity.node_id}, {"incarnation", identity.incarnation}};
   if (!identity.application.empty()) json["application"] = identity.application;
+  for (const auto& [node, incarnation] : identity.vetoes) json["vetoes"][node] = incarnation;
   json["format"] = kFormat;
   std::string fields = Dump(json);
   fields.pop_back();
@@ -81,10 +82,13 @@ absl::StatusOr<Identity> DecodeIdentity(std::string_view text, const std::string
                                                       ", but this version supports only format ", kFormat,
                                                       "; start the version that wrote it"));
   }
-  const Identity identity{.cluster_id = object.Get<std::string>("cluster_id"),
-                          .node_id = object.Get<std::string>("node_id"),
-                          .incarnation = object.Get<std::string>("incarnation"),
-                          .application = object.Get<std::string>("application", "")};
+  Identity identity{.cluster_id = object.Get<std::string>("cluster_id"),
+                    .node_id = object.Get<std::string>("node_id"),
+                    .incarnation = object.Get<std::string>("incarnation"),
+                    .application = object.Get<std::string>("application", "")};
+  if (const auto vetoes = object.Find<JsonObject>("vetoes")) {
+    for (const auto& [node, unused] : vetoes->fields()) identity.vetoes[NodeId(node)] = vetoes->Get<std::string>(node);
+  }
   constexpr char kDigits[] = "must be 32 lowercase hexadecimal digits";
   if (!identity.cluster_id.empty() && !IsUniqueId(identity.cluster_id)) object.Fail("cluster_id", kDigits);
   if (identity.node_id.empty()) object.Fail("node_id", "must not be empty");

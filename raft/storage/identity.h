@@ -3,6 +3,8 @@
 //
 //   {"cluster_id":"9f…","node_id":"node1","incarnation":"04…","application":"kv","format":1,"crc32":"5d0c91e2"}
 //
+// A node that waits to be admitted also has the field "vetoes", such as {"node2":"7c…"}.
+//
 // The checksum covers all bytes before `,"crc32"`. The log and the snapshots contain the same ids, so a node rebuilds a
 // missing or corrupt file.
 //
@@ -11,6 +13,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -22,11 +25,15 @@
 
 namespace raftly {
 
+// The nodes that have told an empty node of their cluster (bootstrap_rule.h), each with its incarnation if it is known.
+using Vetoes = std::map<NodeId, std::string>;
+
 struct Identity {
   std::string cluster_id;  // 32 hexadecimal digits; empty until the node learns its cluster's id
   NodeId node_id;
   std::string incarnation;       // random id of this data directory, 32 hexadecimal digits
   std::string application = {};  // the name of the state machine's format; empty until the next start after -recover
+  Vetoes vetoes = {};            // those that suspend this node's vote
 
   bool operator==(const Identity&) const = default;
 };

@@ -79,6 +79,7 @@ Api::Api(ApiConfig config, KvReplica& replica, const Environment& environment, N
                     .version = config.version,
                     .status = [this] { return node_.status(); },
                     .change = [this](RaftNode::MembersChange change) { return node_.ChangeMembers(std::move(change)); },
+                    .note_join_attempt = std::bind_front(&RaftNode::NoteJoinAttempt, &replica_.node()),
                     .remedy_formatter = config.remedy_formatter}),
       config_api_(
           config.self, config.timings, [this](Timings timings) { replica_.node().SetTimings(timings); }, fan_out_),

@@ -185,6 +185,7 @@ HttpResponse MembersApi::List(const HttpRequest& request) const {
 HttpResponse MembersApi::Add(const HttpRequest& request) const {
   const auto change = ParseMembershipRequest(request);
   if (!change.ok()) return BadRequest(change.status());
+  if (!change->member.incarnation.empty()) dependencies_.note_join_attempt(change->id, change->member.incarnation);
   HttpResponse response = Change(WithAddresses(request, *change), [change = *change](const Members& now) {
     return AddMember(now, change.id, change.member, change.learner);
   });

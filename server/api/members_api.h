@@ -26,6 +26,7 @@ class MembersApi {
     std::function<NodeStatus()> status;
     // Changes the members of the cluster. Blocking; see NodeOperations::ChangeMembers.
     std::function<absl::StatusOr<Applied>(RaftNode::MembersChange)> change;
+    std::function<void(NodeId, std::string incarnation)> note_join_attempt;  // see RaftNode::NoteJoinAttempt
     RemedyFormatter remedy_formatter = {};
   };
 

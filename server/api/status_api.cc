@@ -55,6 +55,8 @@ void RegisterStatusApi(Router& router, const std::function<NodeStatus()>& status
     if (!now.bootstrap_blocked_by.empty())
       return ErrorResponse(503, "this node is empty, and a cluster exists on " + now.bootstrap_blocked_by.front() +
                                     "; its log says how to join");
+    if (!now.bootstrap_waits_for.empty())
+      return ErrorResponse(503, "this node is empty, and waits for an answer from " + now.bootstrap_waits_for.front());
     if (now.removed) return ErrorResponse(503, "this node was removed from the cluster");
     if (now.state_corrupt) return ErrorResponse(503, "this node has found corrupt data and waits for a snapshot");
     if (now.leader.empty()) return ErrorResponse(503, "no leader is known");

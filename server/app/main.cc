@@ -125,7 +125,7 @@ absl::Status PrepareDataDirectory(FileSystem& files, const Options& options, con
              {{"backup", options.restore}, {"data_dir", options.data_dir}});
   }
   const absl::Status receipt = WriteRestoreReceipt(files, options);
-  if (!options.cluster_exists) {
+  if (options.initial_cluster_state != InitialClusterState::kExisting) {
     log.Warn("remove -restore or add -initial-cluster-state=existing, or a lost disk may bring this backup back",
              {{"receipt", receipt.ToString()}});
   }

@@ -10,6 +10,7 @@ NodeOptions NodeOptionsOf(const Options& options) {
                    .directory = options.data_dir,
                    .application = "raftly/kv",  // no user of the library can choose a name with a slash
                    .join = options.join.has_value(),
+                   .initial_cluster_state = options.initial_cluster_state,
                    .listen_address = ToString(GrpcListenAddress(options)),
                    .election_timeout = options.timings.election_timeout,
                    .heartbeat = options.timings.heartbeat,
@@ -28,7 +29,6 @@ KvReplicaConfig ReplicaConfig(const Options& options) {
   if (!options.join && options.restore.empty()) node.first_members = FirstMembers(options);
   std::erase_if(node.first_members,
                 [&](const auto& one) { return one.first != options.id && !options.peers.contains(one.first); });
-  node.cluster_exists = options.cluster_exists;
   node.core.protections.pre_vote = options.pre_vote;
   node.limits.memory_bytes = Mebibytes(options.memory_limit_mib);
   node.core.limits.snapshot_rate = Mebibytes(options.snapshot_rate_mib);

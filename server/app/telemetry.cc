@@ -17,7 +17,11 @@ NodeLogger::Advice AdviceOf(const Options& options) {
   const auto describe = [remedy_formatter](const Remedy& remedy, const Members& members) {
     return LogField("command", remedy_formatter.CommandFor(remedy, members.nodes));
   };
-  return {.self = options.id, .given = remedy_formatter.given, .describe = describe, .joins = options.join.has_value()};
+  return {.self = options.id,
+          .given = remedy_formatter.given,
+          .describe = describe,
+          .joins = options.join.has_value(),
+          .first_start = "-initial-cluster-state=new"};
 }
 
 // The name of the request's token, and the address of its client. Both are empty if they are unknown.

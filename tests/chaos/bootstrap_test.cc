@@ -3,7 +3,7 @@
 
 #include "absl/strings/str_join.h"
 #include "chaos/sim/bootstrap_run.h"
-#include "tests/chaos/tally_application.h"
+#include "tests/support/mutation.h"
 
 namespace raftly {
 namespace {
@@ -11,7 +11,7 @@ namespace {
 constexpr uint64_t kBootstrapSeeds = 200;
 
 BootstrapResult Bootstrap(uint64_t seed, const std::function<void(Reply&)>& tamper = nullptr) {
-  return RunBootstrap(*sim::FactoryOf<test::TallyApplication>()({}), seed, tamper);
+  return RunBootstrap(seed, ProtectionsUnderTest(), tamper);
 }
 
 bool SomeBootstrapSeedFinds(Violation::Kind kind, const std::function<void(Reply&)>& tamper) {

@@ -191,9 +191,9 @@ class Addresses(Machines):
 
     def test_health_notices_a_member_that_serves_another_cluster(self):
         for i in (2, 3):
-            self.start(i, PEERS[i], HTTP_PEERS)
+            self.start(i, PEERS[i], HTTP_PEERS, "-initial-cluster-state=new")
         self.wait_for(lambda: request(2, "PUT", "/keys/k", {"value": "v"})[0] == 200)
-        self.start(1)
+        self.start(1, "-initial-cluster-state=new")
         evidence = "a node of another cluster responds"
         self.assertTrue(eventually(lambda: evidence in str(request(2, "GET", "/api/cluster/health"))))
 

@@ -45,7 +45,7 @@ class Advice(Machines):
 
     def found_with_typo(self, wrong):
         for i in (1, 2):
-            self.start(i, *peer_flags({**THREE, "node3": wrong}))
+            self.start(i, *peer_flags({**THREE, "node3": wrong}), "-initial-cluster-state=new")
         self.wait_for(lambda: writes(1) and writes(2))
         self.start(3, *USUAL)
 
@@ -165,8 +165,17 @@ class Advice(Machines):
         self.await_voters(THREE)
         self.wipe(1)
         self.start(1, host="10.0.0.1")
-        problem = self.problem(1, "directory_lost", "action")
-        self.assertEqual((problem["severity"], problem.get("command")), ("critical", None))
+        self.wait_for(lambda: self.problem(1, "directory_lost", "action")["severity"] == "critical")
+        self.assertNotIn("command", self.problem(1, "directory_lost", "action"))
+        self.assertEqual(request(1, "GET", "/keys/k?consistency=stale")[0], 503)
+
+    def test_new_cluster_waits_for_all_its_members_and_says_so(self):
+        for i in (1, 2):
+            self.start(i, *USUAL)
+        self.wait_for(lambda: 'waiting_for=node3 if_first_start="-initial-cluster-state=new"' in self.log(1))
+        self.assertIn("waits for all its initial members", self.problem(1, "no_leader", "action")["action"])
+        self.start(3, *USUAL)
+        self.await_voters(THREE)
 
     # ---- A wrong stored address
 

@@ -235,7 +235,8 @@ TEST_F(Membership, WipedNodeDoesNotElectALeaderThatLacksAnAcknowledgedWrite) {
 }
 
 // b has never seen the directory of c. Without `join`, the two would elect b.
-TEST_F(Membership, JoinAtEveryLaterStartProtectsAnInitialMemberThatStartedLate) {
+TEST_F(Membership, WipedNodeDoesNotVoteForAPeerThatNeverKnewIt) {
+  defaults_.initial_cluster_state = InitialClusterState::kNew;
   SetMembers({"a", "b", "c"});
   for (const NodeId id : {"a", "b"}) Start(id);
   Write("first");
@@ -244,9 +245,9 @@ TEST_F(Membership, JoinAtEveryLaterStartProtectsAnInitialMemberThatStartedLate) 
   Write("acknowledged");
   StopAll();
   std::filesystem::remove_all(Path("c"));
-  for (const NodeId id : {"a", "b", "c"}) options(id).join = true;
+  for (const NodeId id : {"a", "b", "c"}) options(id).initial_cluster_state = InitialClusterState::kAuto;
   for (const NodeId id : {"b", "c"}) Start(id);
-  EXPECT_FALSE(node("b").Read([] {}, 10 * defaults_.election_timeout).ok());
+  EXPECT_FALSE(node("b").Read([] {}, 20 * defaults_.election_timeout).ok());
   Start("a");
   EXPECT_EQ(Text("b"), written_);
 }
@@ -361,6 +362,7 @@ TEST_F(Membership, SoleInitialMemberThatLostItsDirectoryRefusesClientsUntilItJoi
   Write("x");
   Stop("a");
   std::filesystem::remove_all(options("a").directory);
+  options("a").initial_cluster_state = InitialClusterState::kNew;
   Start("a");
   ASSERT_TRUE(Eventually([&] { return Log("a").find("refuses clients") != std::string::npos; }));
   EXPECT_TRUE(Fails(node("a").Read([] {}, 1s), Code::kFailedPrecondition, "older data directory"));
@@ -371,6 +373,18 @@ TEST_F(Membership, SoleInitialMemberThatLostItsDirectoryRefusesClientsUntilItJoi
   Join("a", "b");
   WaitUntilVoter("a");
   EXPECT_EQ(Text("a"), written_);
+}
+
+TEST_F(Membership, NodeWhoseClusterExistsRefusesOnlyAnEmptyDirectory) {
+  StartCluster({"a"});
+  Write("x");
+  Stop("a");
+  options("a").initial_cluster_state = InitialClusterState::kExisting;
+  Start("a");
+  EXPECT_EQ(Text("a"), written_);
+  Stop("a");
+  std::filesystem::remove_all(options("a").directory);
+  EXPECT_TRUE(Fails(TryStart("a"), Code::kFailedPrecondition, "contains no data"));
 }
 
 TEST_F(Membership, CallThatAWipedNodeLogsBringsItBack) {

@@ -26,6 +26,13 @@ const std::vector<Mutation> kMutations = {
      NamedTest{"core_test", "LostDataDirectory.AnOldConfigurationDoesNotMakeANewDirectoryAVoter"}},
     {"new_directory_cannot_vote",
      NamedTest{"lab_test", "MemberIncidents.NodesThatLostTheirDataDirectoryElectNoLeader"}},
+    // The named test runs only the bootstrap part of the simulator, which a whole run includes for one seed in four.
+    {"veto_suspends_vote", NamedTest{"application_test", "BootstrapRuns.EmptyNodesKeepTheRule"}},
+    {"veto_suspends_vote", Simulator{"identity", 200}},
+    {"wait_for_peers", NamedTest{"application_test", "BootstrapRuns.EmptyNodesKeepTheRule"}},
+    {"wait_for_peers", Simulator{"identity", 200}},
+    {"listen_before_bootstrap", NamedTest{"application_test", "BootstrapRuns.EmptyNodesKeepTheRule"}},
+    {"prove_cluster_id", NamedTest{"application_test", "BootstrapRuns.EmptyNodesKeepTheRule"}},
     {"election_restriction", NamedTest{"core_test", "Logs/UpToDate.Sec5_4_1_LaterTermThenLongerLogInBothPhases/2"}},
     {"election_restriction", Simulator{"leader completeness", 30}},
     {"one_vote_per_term", NamedTest{"core_test", "Vote.Sec5_2_FirstComeFirstServed"}},

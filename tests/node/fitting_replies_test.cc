@@ -14,8 +14,10 @@ class FittingReplies : public ::testing::Test {
     return *node_;
   }
 
-  NodeConfig config_{
-      .core = {.self = "a", .peers = {"b", "c"}}, .data_dir = "data", .fresh_ids = {.cluster_id = UniqueId(2, 2)}};
+  NodeConfig config_{.core = {.self = "a", .peers = {"b", "c"}},
+                     .initial_cluster_state = InitialClusterState::kNew,
+                     .data_dir = "data",
+                     .fresh_ids = {.cluster_id = UniqueId(2, 2)}};
   FaultyFiles files_;
   std::optional<ScriptedNode> node_;
 };

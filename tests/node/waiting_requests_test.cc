@@ -29,6 +29,7 @@ class WaitingRequest : public ::testing::Test {
   FaultyFiles files_;
   ScriptedNode server_{{.core = {.self = "node1", .peers = {"node2"}},
                         .members_may_change = true,
+                        .initial_cluster_state = InitialClusterState::kNew,
                         .data_dir = "data",
                         .wal = {.reserve_bytes = 4096, .low_water_bytes = 4096},
                         .forward = true},

@@ -50,6 +50,12 @@ struct Protections {
   bool configuration_rollback = true;             // §6: truncating the log restores the previous configuration
   // A node whose disk was wiped has forgotten its votes. It may not vote until the cluster has admitted it again.
   bool new_directory_cannot_vote = true;
+  // An empty node may have been wiped too. These three rules apply with InitialClusterState::kAuto.
+  bool veto_suspends_vote = true;       // after it has heard of a cluster, it votes only once it is admitted
+  bool wait_for_peers = true;           // it votes only once all its peers on other machines have answered
+  bool listen_before_bootstrap = true;  // without peers, it first waits for the calls of members that have joined it
+  // Commands wait until the log proves the cluster id, so a node with commands can do without its identity file.
+  bool prove_cluster_id = true;
   // Detects that a node runs on an old copy of its data directory, because it lacks a committed entry that it once had.
   // The node may not vote or acknowledge entries until the cluster has accepted it as a member again.
   bool old_copy_detection = true;

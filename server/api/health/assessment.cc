@@ -57,7 +57,7 @@ class Assessment {
     // The peers of a new node whose bootstrap is blocked need not be the members of the cluster.
     if (!ReportOf(seen_.self)->bootstrap_blocked_by.empty()) {
       std::optional<HealthProblem> own = members.ExplainSilence(seen_.self);
-      if (own && own->kind == "bootstrap_blocked") {
+      if (own && (own->kind == "bootstrap_blocked" || seen_.configuration.voters.size() == 1)) {
         own->severity = Severity::kCritical;
         return AsOutsider({*own});
       }
@@ -279,8 +279,11 @@ class Assessment {
       const auto never_voted = [](const auto& one) {
         return one.second->term == 0 && one.second->bootstrap_blocked_by.empty();
       };
-      if (reports_.size() == seen_.nodes.size() && std::ranges::all_of(reports_, never_voted))
-        problem.action += " A node that once ran with `-join` helps to bootstrap only on a new data directory.";
+      if (std::ranges::all_of(reports_, never_voted)) {
+        problem.action += " A new cluster waits for all its initial members, except with `-initial-cluster-state=new`.";
+        if (reports_.size() == seen_.nodes.size())
+          problem.action += " A node that once ran with `-join` helps to bootstrap only on a new data directory.";
+      }
       problem.docs = kNetworkDocs;
     } else {
       problem.title = "too few voters can store writes";

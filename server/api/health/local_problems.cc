@@ -269,8 +269,8 @@ Finding CheckVotingRight(const NodeReport& report) {
   return HealthProblem{
       .kind = "cannot_vote",
       .title = report.id + " may not vote",
-      .evidence = report.id + " runs on an old or damaged data directory, so it may have forgotten earlier votes.",
-      .action = "Start all other nodes. The leader then admits the node again automatically.",
+      .evidence = report.id + " runs on a new, old or damaged data directory, so it may have forgotten earlier votes.",
+      .action = "Start all other nodes. The leader then admits the node automatically.",
       .docs = "docs/operations/copies.md"};
 }
 

@@ -18,7 +18,8 @@ HealthProblem WithVetoes(HealthProblem problem, const NodeReport& report) {
   if (report.bootstrap_blocked_by.empty()) return problem;
   absl::StrAppend(&problem.evidence, " It has heard of a cluster on ", absl::StrJoin(report.bootstrap_blocked_by, ", "),
                   ".");
-  absl::StrAppend(&problem.action, " If that cluster is gone for good, restart ", report.id, ".");
+  absl::StrAppend(&problem.action, " If that cluster is gone for good, restart ", report.id,
+                  " with `-initial-cluster-state=new`.");
   return problem;
 }
 
@@ -29,7 +30,8 @@ std::optional<HealthProblem> CheckBootstrapBlocked(const NodeReport& report) {
                      .title = report.id + " waits for an existing cluster",
                      .evidence = report.id + " is empty, and may not bootstrap a new cluster.",
                      .action = "To join the existing one, add the node with `member add`, or start it with `-join`. "
-                               "If it is a member already, it needs a leader that reaches its gRPC port.",
+                               "If it is a member already, start the other members: it votes only after a leader has "
+                               "reached its gRPC port.",
                      .docs = "docs/operations/members.md#bootstrap-is-blocked"},
                     report);
 }
@@ -83,7 +85,10 @@ std::optional<HealthProblem> MemberProblems::ExplainSilence(const NodeId& id) co
         .title = id + " has lost its data directory",
         .evidence = id + " runs on an empty directory, but the cluster knows it with an older one. It does not vote.",
         .action = "Start it on the old directory if that still exists. Otherwise replace it as a member."};
-    if (leader_id_.empty()) {
+    if (stored_.nodes.size() == 1) {
+      problem.action += " Do that on another member, and then start it with `-join`.";
+      problem.docs = kLostDirectoryDocs;
+    } else if (leader_id_.empty()) {
       problem.action +=
           " That needs a majority of the voters with their data: start them, or recover from the loss of the majority.";
       problem.docs = "docs/operations/recovery.md#a-lost-majority";

@@ -195,9 +195,10 @@ absl::Status SetJoin(std::string_view flag, const std::string& value, std::optio
   return absl::OkStatus();
 }
 
-absl::Status SetClusterState(std::string_view flag, const std::string& value, bool& exists) {
-  exists = value == "existing";
-  return exists || value == "new" ? absl::OkStatus() : FlagError(flag, value, "must be new or existing");
+absl::Status SetClusterState(std::string_view flag, const std::string& value, InitialClusterState& state) {
+  using enum InitialClusterState;
+  state = value == "new" ? kNew : value == "existing" ? kExisting : kAuto;
+  return state != kAuto || value == "auto" ? absl::OkStatus() : FlagError(flag, value, "must be auto, new or existing");
 }
 
 FlagTable FlagsOf(Options& o) {
@@ -216,7 +217,7 @@ FlagTable FlagsOf(Options& o) {
       {"join-token-file", FileFlag(o.join_token.path)},
       {"reserve-mib", ValueFlag(SetMebibytes, o.reserve_mib, /*least=*/0)},
       {"restore", FileFlag(o.restore)},
-      {"initial-cluster-state", ValueFlag(SetClusterState, o.cluster_exists)},
+      {"initial-cluster-state", ValueFlag(SetClusterState, o.initial_cluster_state)},
       {"new-cluster", BooleanFlag(SetBool, o.new_cluster)},
       {"snapshot-log-mib", ValueFlag(SetMebibytes, o.snapshot_log_mib, /*least=*/0)},
       {"keep-log-mib", ValueFlag(SetMebibytes, o.keep_log_mib, /*least=*/0)},
@@ -345,7 +346,7 @@ absl::Status ValidateOptions(Options& options) {
   }
   for (const auto& [id, address] : options.http_peers) {
     if (id != options.id && !options.peers.contains(id) && !options.join && options.restore.empty() &&
-        !options.cluster_exists) {
+        options.initial_cluster_state != InitialClusterState::kExisting) {
       return FlagError("http-peers", id, "unknown node: neither -id nor -peers contains it");
     }
   }

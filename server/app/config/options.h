@@ -43,7 +43,7 @@ struct Options {
   std::map<NodeId, Address> http_peers;  // HTTP addresses of this node and, where known, of others
   bool has_own_http_address = false;     // whether -http-peers contains this node's address
   std::optional<ServerUrl> join;         // -join: HTTP address of any node of the cluster to join
-  bool cluster_exists = false;           // -initial-cluster-state=existing
+  InitialClusterState initial_cluster_state = InitialClusterState::kAuto;
   TlsFile join_token = {"join-token-file"};
   Timings timings = {NodeOptions().election_timeout, NodeOptions().heartbeat};
   bool pre_vote = true;

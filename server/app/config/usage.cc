@@ -46,9 +46,11 @@ The cluster:
                           a data directory of format 0; does nothing if it was
                           already restored
   -initial-cluster-state S
-                          new: a node without data may create a cluster;
-                          existing: it refuses to start without -join. Use
-                          existing after the first start (default new)
+                          what a node without data assumes. auto: it first
+                          makes sure that no cluster exists; new: this is a
+                          first start, so it waits for no silent peer;
+                          existing: it refuses to start without -join
+                          (default auto)
 
 Elections:
   -election-timeout MS    election timeout in milliseconds (default 150)

@@ -131,7 +131,9 @@ absl::Status CheckMayStart(FileSystem& files, const Options& options) {
   if (absl::Status status = offline::CheckNotInterrupted(files, directory, kServerNames); !status.ok()) return status;
   const auto paths = offline::NodeFiles(files, directory);
   if (!paths.ok() || !paths->empty() || options.join) return paths.status();
-  if (!options.cluster_exists && !files.Read(offline::RestoredPath(directory)).ok()) return absl::OkStatus();
+  if (options.initial_cluster_state != InitialClusterState::kExisting &&
+      !files.Read(offline::RestoredPath(directory)).ok())
+    return absl::OkStatus();
   // The volume may not be mounted yet, so a later start can succeed.
   return WithRemedy(absl::UnavailableError(absl::StrCat(
                         directory, ": contains no data, although the cluster exists. ",

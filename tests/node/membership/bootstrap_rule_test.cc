@@ -21,7 +21,7 @@ class BootstrapRuleTest : public ::testing::Test {
   }
 
   Time now_{};
-  BootstrapRule rule_{"a", {"b", "c"}, now_};
+  BootstrapRule rule_{"a", {"b", "c"}, {}, {}, now_};
 };
 
 TEST_F(BootstrapRuleTest, WaitsForEveryPeerButNotForever) {
@@ -37,16 +37,45 @@ TEST_F(BootstrapRuleTest, RefusalSuspendsTheVoteUntilAllVetoesEnd) {
   Answers("b", {.membership = {.has_cluster = true}});  // the node was added
   Answers("c", {.membership = {.has_cluster = true}});
   Answers("b", {.is_empty = true});
-  EXPECT_TRUE(rule_.vote_suspended());
+  EXPECT_TRUE(rule_.IsSuspendedByVeto());
   EXPECT_THAT(rule_.BlockedBy(now_ + 1h), ::testing::ElementsAre("c"));
   Answers("c", {.is_empty = true});
-  EXPECT_TRUE(rule_.MayBootstrap(now_) && !rule_.vote_suspended());
+  EXPECT_TRUE(rule_.MayBootstrap(now_) && !rule_.IsSuspendedByVeto());
 }
 
 TEST_F(BootstrapRuleTest, LateInitialMemberKeepsItsVoteAndIsNotReportedAtOnce) {
   Answers("b", {.membership = {.has_cluster = true}});
-  EXPECT_FALSE(rule_.vote_suspended());
+  EXPECT_FALSE(rule_.IsSuspendedByVeto());
   EXPECT_THAT(rule_.BlockedBy(now_), ::testing::IsEmpty());
+}
+
+TEST(CautiousBootstrapRule, WaitsForeverOnlyForThePeersThatMustAnswer) {
+  BootstrapRule rule("a", {"b", "c"}, {.votes_only_after_asking = true, .must_answer = {"b"}}, {}, Time{});
+  const Time later = Time{} + 1h;
+  EXPECT_TRUE(rule.IsSuspendedBySilence(later));
+  EXPECT_THAT(rule.WaitsFor(later), ::testing::ElementsAre("b"));
+  rule.OnReply("b", IdentifyReply{.is_empty = true}, later, later);
+  EXPECT_TRUE(rule.MayBootstrap(later) && !rule.IsSuspendedBySilence(later));
+}
+
+TEST(CautiousBootstrapRule, VetoOfAnEarlierRunEndsWhenItsSenderIsEmpty) {
+  BootstrapRule rule("a", {"b", "c"}, {.every_veto_suspends_vote = true}, {{"b", ""}}, Time{});
+  const Time later = Time{} + 1h;
+  rule.OnReply("c", IdentifyReply{.is_empty = true}, later, later);
+  EXPECT_TRUE(rule.IsSuspendedByVeto());
+  rule.OnReply("b", IdentifyReply{.is_empty = true}, later, later);
+  EXPECT_TRUE(rule.MayBootstrap(later) && !rule.IsSuspendedByVeto());
+  EXPECT_THAT(rule.LastingVetoes(), ::testing::IsEmpty());
+}
+
+TEST(CautiousBootstrapRule, NodeWithoutPeersListensAgainAfterTheLastVeto) {
+  BootstrapRule rule("a", {}, {.every_veto_suspends_vote = true, .listens_for = 2s}, {{"b", UniqueId(1, 1)}}, Time{});
+  const Time later = Time{} + 1h;
+  rule.OnCallWithoutCluster("b", UniqueId(1, 1), later);
+  EXPECT_FALSE(rule.MayBootstrap(later + 1h)) << "b still has its directory";
+  rule.OnCallWithoutCluster("b", UniqueId(2, 2), later);
+  EXPECT_FALSE(rule.MayBootstrap(later));
+  EXPECT_TRUE(rule.MayBootstrap(rule.NextDeadline(later)));
 }
 
 TEST_F(BootstrapRuleTest, OvertakenAnswerDoesNotEndAVeto) {

@@ -8,8 +8,9 @@ namespace {
 
 using namespace std::chrono_literals;
 
-NodeConfig EmptyNodeWith(std::vector<NodeId> peers) {
+NodeConfig EmptyNodeWith(std::vector<NodeId> peers, InitialClusterState state = InitialClusterState::kNew) {
   return {.core = {.self = "a", .peers = std::move(peers)},
+          .initial_cluster_state = state,
           .data_dir = "data",
           .fresh_ids = {.cluster_id = UniqueId(2, 2)}};
 }
@@ -71,13 +72,55 @@ TEST(SecondCluster, AnotherApplicationNeitherSetsNorLiftsAVeto) {
 TEST(SecondCluster, NodeThatWasToldThatItsClusterExistsKeepsServing) {
   FaultyFiles files;
   NodeConfig config = EmptyNodeWith({});
-  config.cluster_exists = true;
+  config.initial_cluster_state = InitialClusterState::kExisting;
   ScriptedNode a(std::move(config), files);
   ASSERT_TRUE(a.node.Start().ok());
-  a.loop.Advance(1s);
+  a.loop.Advance(10s);
+  ASSERT_TRUE(a.node.status().ready);
   a.transport.Deliver(CallOfTheFirstCluster());
   a.loop.Advance(1s);
   EXPECT_TRUE(a.node.CheckServesClients().ok());
+}
+
+TEST(SecondCluster, NodeWithoutPeersRemembersAVetoUntilAFirstStartIsVouchedFor) {
+  FaultyFiles files;
+  const auto bootstraps = [&](InitialClusterState state, bool is_called) {
+    ScriptedNode a(EmptyNodeWith({}, state), files);
+    EXPECT_TRUE(a.node.Start().ok());
+    a.loop.Advance(1s);
+    if (is_called) a.transport.Deliver(CallOfTheFirstCluster());
+    a.loop.Advance(10min);
+    const bool ready = a.node.status().ready;
+    a.node.Stop([] {});
+    a.loop.Advance(1s);
+    return ready;
+  };
+  EXPECT_FALSE(bootstraps(InitialClusterState::kAuto, /*is_called=*/true));
+  EXPECT_FALSE(bootstraps(InitialClusterState::kAuto, /*is_called=*/false));
+  EXPECT_TRUE(bootstraps(InitialClusterState::kNew, /*is_called=*/false));
+  EXPECT_TRUE(bootstraps(InitialClusterState::kAuto, /*is_called=*/false));
+}
+
+// With entries, the node would leave the rule. If it lost its vote too, a cluster of two could never admit it.
+TEST(SecondCluster, NodeThatWaitsForAPeerFollowsNoNewLeader) {
+  FaultyFiles files;
+  ScriptedNode a(EmptyNodeWith({"b", "c"}, InitialClusterState::kAuto), files);
+  bool c_answers = false;
+  a.transport.peers = [&](const Request& request, ReplyFn reply) {
+    if (HeaderOf(request).to == "c" && !c_answers) return reply(absl::UnavailableError("c is down"));
+    reply(ReplyWith(request, {}));
+  };
+  ASSERT_TRUE(a.node.Start().ok());
+  const AppendRequest append{.term = Term{1}, .leader = "b", .entries = {{Index{1}, Term{1}}}, .header = {.to = "a"}};
+  for (const bool is_up : {false, true}) {
+    c_answers = is_up;
+    a.loop.Advance(10s);
+    a.transport.Deliver(append);
+    a.loop.Advance(1ms);
+    EXPECT_EQ(a.node.status().last_index, Index{is_up ? 1U : 0U});
+    EXPECT_EQ(a.node.status().may_vote, is_up);
+    EXPECT_EQ(a.node.status().bootstrap_waits_for.empty(), is_up);
+  }
 }
 
 TEST(SecondCluster, EmptyNodeGivesUpItsVoteUntilItRestarts) {

@@ -45,6 +45,7 @@ struct SmallNode {
   }
   static NodeConfig Config(const std::vector<NodeId>& peers) {
     NodeConfig config;
+    config.initial_cluster_state = InitialClusterState::kNew;
     config.core.self = "a";
     config.core.peers = peers;
     config.data_dir = "d";
