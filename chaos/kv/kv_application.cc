@@ -66,6 +66,8 @@ TickIntervals KvApplication::Ticks() const {
   TickIntervals intervals;
   if (features_.clock_every != Duration(0)) intervals = {features_.clock_every, features_.clock_every};
   if (features_.lease_clock_every != Duration(0)) intervals.busy = features_.lease_clock_every;
+  // Without a margin, short faults suffice for keys to expire on full disks, and any error in their timing shows.
+  intervals.countdown_delay = intervals.deletion_delay = Duration(0);
   return intervals;
 }
 
@@ -182,18 +184,29 @@ sim::Proposal KvApplication::BeforePropose(const KvMachine& machine, std::string
 }
 
 std::shared_ptr<void> KvApplication::StartBackgroundWork(KvMachine& machine, RaftNode& node, EventLoop& loop) {
-  struct RunningClock {
-    RunningClock(const KvStore& store, RaftNode& raft, EventLoop& timers, IdempotencyLimits limits,
-                 TickIntervals intervals)
-        : consensus(raft, timers), clock(consensus, store, timers, limits, intervals) {
+  struct RunningClock : RaftConsensus {
+    RunningClock(KvApplication& owner, KvMachine& state, RaftNode& raft, EventLoop& timers)
+        : RaftConsensus(raft, timers),
+          application(owner),
+          replica(state),
+          clock(*this, state.store(), timers, owner.features_.saved_responses, owner.Ticks(), /*reserve_bytes=*/4096) {
       clock.Start();
     }
-    RaftConsensus consensus;
+    void Propose(std::string command, Time deadline, ProposeFn done, Batching batching, Effect effect,
+                 uint32_t features) override {
+      // A client could read the keys just before the leader decides to delete them.
+      const Command decoded = DecodeCommand(command);
+      for (const Transaction::Check& check : decoded.transaction.checks)
+        application.leases_.OnRead(check.key, replica, application.now_());
+      RaftConsensus::Propose(std::move(command), deadline, std::move(done), batching, effect, features);
+    }
+    KvApplication& application;
+    const KvMachine& replica;
     ClusterClock clock;
   };
   if (features_.clock_every == Duration(0) && features_.lease_clock_every == Duration(0)) return nullptr;
   if (features_.clock_every != Duration(0)) repeating_caller_.Attach(node, loop, now_);
-  return std::make_shared<RunningClock>(machine.store(), node, loop, features_.saved_responses, Ticks());
+  return std::make_shared<RunningClock>(*this, machine, node, loop);
 }
 
 // ---- Faults --------------------------------------------------------------------------------------------------------

@@ -43,6 +43,7 @@ class KvMachine : public RawStateMachine {
   // Whether the latest call of Apply refused its command as too late.
   bool refused_last_command() const { return last_result_ == EncodeOutcome({WriteOutcome::Kind::kTooLate, {}}); }
   const KvStore& store() const { return store_; }
+  KvStore& store() { return store_; }
   // Returns a hash of all replicated state, not only of keys and values, so that nodes can be compared. Reuses the
   // hashes of unchanged keys where possible.
   uint64_t hash() const;

@@ -48,26 +48,41 @@ absl::Status LeaseChecker::OnApplied(const Entry& entry, const KvMachine& machin
     status.Update(CheckDuration(id));
     return true;
   });
-  const bool writes_keys = !command.key.empty() || command.op == Command::Op::kTransaction;
-  if (ended == 0 && writes_keys) return status;
+  // Clients use keys with a time to live in no transactions, but a leader on full disks deletes them with one.
   std::set<std::string> doomed;
+  if (command.op == Command::Op::kClock) OnTick(machine, now);
+  if (command.op == Command::Op::kClock || command.op == Command::Op::kTransaction)
+    status.Update(TakeExpiredKeys(machine, now, doomed));
+  const bool writes_keys = !command.key.empty() || command.op == Command::Op::kTransaction;
+  if (ended == 0 && doomed.empty() && writes_keys) return status;
   for (const auto& [key, id] : attached_) {
     if (!live_.contains(id)) doomed.insert(key);
   }
   for (const std::string& key : doomed) attached_.erase(key);
-  if (command.op == Command::Op::kClock) status.Update(TakeExpiredKeys(machine, now, doomed));
   status.Update(CheckDeleted(doomed, entry.index, machine));
   return status;
 }
 
-absl::Status LeaseChecker::TakeExpiredKeys(const KvMachine& machine, Time now, std::set<std::string>& expired) {
-  absl::Status status;
+void LeaseChecker::OnRead(const std::string& key, const KvMachine& machine, Time now) {
+  const auto found = machine.Find(key);
+  const auto known = expiring_.find(key);
+  if (!found || known == expiring_.end() || !known->second.promised) return;
+  ExpiringKey& expiring = known->second;
+  const std::chrono::milliseconds shown(machine.store().RemainingMs(*found).value_or(0));
+  if (now + shown > *expiring.promised + expiring.ttl) expiring = {shown, now, expiring.remaining};
+}
+
+void LeaseChecker::OnTick(const KvMachine& machine, Time now) {
   for (auto& [key, expiring] : expiring_) {
     // A read just before this tick gives the strongest promise.
     if (now + expiring.remaining > *expiring.promised + expiring.ttl) expiring = {expiring.remaining, now};
     if (const auto found = machine.Find(key))
       expiring.remaining = std::chrono::milliseconds(machine.store().RemainingMs(*found).value_or(0));
   }
+}
+
+absl::Status LeaseChecker::TakeExpiredKeys(const KvMachine& machine, Time now, std::set<std::string>& expired) {
+  absl::Status status;
   std::erase_if(expiring_, [&](const auto& one) {
     const auto& [key, expiring] = one;
     if (machine.Find(key)) return false;

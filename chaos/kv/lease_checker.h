@@ -4,7 +4,8 @@
 // - The entry that ends a lease deletes exactly the keys that are attached to it, and watchers see these deletions.
 // - A lease that nobody keeps alive expires.
 // - A key with a time to live lasts for at least that long after its write was first applied, and then expires. It also
-//   lasts for at least the remaining time that a read can show at any moment.
+//   lasts for at least the remaining time that a read can show at any moment. On full disks, where each node counts
+//   that time down by itself, this is checked for the leader.
 //
 // It sees each committed entry once, in log order, when the first node applies it.
 #pragma once
@@ -29,6 +30,8 @@ class LeaseChecker {
   // Call this after a node has applied `entry` to `machine`.
   absl::Status OnApplied(const Entry& entry, const KvMachine& machine, Time now);
   absl::Status OnCompleted(const Operation& operation);
+  // Records the promise of a read of `key` from `machine`.
+  void OnRead(const std::string& key, const KvMachine& machine, Time now);
   // Continues with the leases in `machine`, which holds an earlier state.
   void OnRestored(const KvMachine& machine);
   // Fails while `machine` has a lease, or a key with a time to live.
@@ -45,11 +48,12 @@ class LeaseChecker {
   struct ExpiringKey {
     Duration ttl{};
     std::optional<Time> promised = {};  // after a restore, not set until the first entry is applied
-    Duration remaining = ttl;           // what a read shows until the next tick
+    Duration remaining = ttl;           // what a read shows until the next tick, at most
   };
 
   void FollowCommand(const Command& command, Index at, const KvMachine& machine);
-  // Moves the keys that a tick has deleted from `expiring_` to `expired`, and checks how long they have lasted.
+  void OnTick(const KvMachine& machine, Time now);
+  // Moves the keys that an entry has deleted from `expiring_` to `expired`, and checks how long they have lasted.
   absl::Status TakeExpiredKeys(const KvMachine& machine, Time now, std::set<std::string>& expired);
   bool IsLongEnough(Duration lasted, Duration ttl) const { return lasted + ttl * clock_drift_ppm_ / 1'000'000 >= ttl; }
   absl::Status CheckDuration(LeaseId id) const;

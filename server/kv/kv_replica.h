@@ -29,7 +29,7 @@ class KvReplica {
  public:
   // `watch_loop` is the event loop that notifies watchers of changes. Both `watch_loop` and `environment` must outlive
   // the replica. Stop their threads before destroying the replica.
-  KvReplica(KvReplicaConfig config, const Environment& environment, EventLoop& watch_loop);
+  KvReplica(const KvReplicaConfig& config, const Environment& environment, EventLoop& watch_loop);
 
   // Call this before Start. `observer` must outlive the replica.
   void AddObserver(NodeObserver& observer) { observers_.Add(observer); }

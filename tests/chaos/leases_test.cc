@@ -125,6 +125,49 @@ TEST(LeaseChecker, FindsAClockThatCountsTheWholeWaitForATick) {
   EXPECT_THAT(violation, ::testing::HasSubstr("ms after it was written or read"));
 }
 
+// Runs with disks that are often full for seconds, with and without a bug, until the checker finds it.
+std::string FirstViolationOnFullDisks(int nodes, void (*bug)(TickIntervals&)) {
+  struct Buggy : KvApplication {
+    Buggy(const sim::Profile& profile, void (*change)(TickIntervals&)) : KvApplication(profile, {}), plant(change) {}
+    TickIntervals Ticks() const override {
+      TickIntervals intervals = KvApplication::Ticks();
+      plant(intervals);
+      return intervals;
+    }
+    void (*plant)(TickIntervals&);
+  };
+  Settings full{.complex_clients = 3};
+  full.nodes = nodes;
+  full.faults = {Fault::kDiskFull};
+  full.fault_duration = std::chrono::seconds(8);
+  full.chaos_duration = full.quiet_duration = std::chrono::seconds(30);
+  std::string violation;
+  for (full.seed = 1; full.seed <= 200 && violation.empty(); ++full.seed) {
+    const SimulationOptions options{.seed = full.seed, .protections = {}};
+    EXPECT_EQ(RunSimulation(options, full).violation, "") << "seed " << full.seed;
+    violation = RunSimulation(sim::FactoryOf<Buggy>(bug), options, full).violation;
+  }
+  return violation;
+}
+
+TEST(LeaseChecker, FindsAKeyThatIsDeletedEarlyOnFullDisks) {
+  const auto hurry = [](TickIntervals& intervals) { intervals.deletion_delay = -std::chrono::seconds(2); };
+  for (const int nodes : {1, 3})
+    EXPECT_THAT(FirstViolationOnFullDisks(nodes, hurry), ::testing::HasSubstr("ms after it was written or read"));
+}
+
+// A read just before a tick shows more than is left after it. The extra second of a deadline covers that.
+TEST(LeaseChecker, FindsADeletionOnFullDisksThatIgnoresTheMarginOfTheDeadline) {
+  const auto hurry = [](TickIntervals& intervals) { intervals.deletion_delay = -std::chrono::seconds(1); };
+  EXPECT_THAT(FirstViolationOnFullDisks(1, hurry), ::testing::HasSubstr("ms after it was written or read"));
+}
+
+TEST(LeaseChecker, FindsARemainingTimeThatStandsStillOnFullDisks) {
+  const auto freeze = [](TickIntervals& intervals) { intervals.countdown_delay = std::chrono::hours(1); };
+  for (const int nodes : {1, 3})
+    EXPECT_THAT(FirstViolationOnFullDisks(nodes, freeze), ::testing::HasSubstr("ms after it was written or read"));
+}
+
 TEST(LeaseChecker, FindsAKeyThatNeverExpires) {
   const auto lengthen = [](Command command) {
     const bool expires = command.op == Command::Op::kPut && command.ttl_ms != 0;
@@ -147,7 +190,7 @@ TEST(LeaseChecker, FindsADeletionThatWatchersMiss) {
   }
   const Entry revocation = entry(3, EncodeRevoke(LeaseId{1}));
   machine.Apply(revocation);
-  const_cast<KvStore&>(machine.store()).changes().Reset(revocation.index);
+  machine.store().changes().Reset(revocation.index);
   EXPECT_THAT(std::string(checker.OnApplied(revocation, machine, {}).message()),
               ::testing::HasSubstr("have the keys [k], but watchers see []"));
 }

@@ -78,6 +78,11 @@ void ChangeLog::EvictOldest() {
   }
 }
 
+void ChangeLog::CountDown(uint64_t ms) {
+  MutexLock lock(mutex_);
+  counted_down_ms_ = ms;
+}
+
 void ChangeLog::Reset(Index at) {
   uint64_t appended = 0;
   {
@@ -109,7 +114,7 @@ ChangeLog::Batch ChangeLog::Read(ChangePosition from, ChangePosition until, std:
     batch.gone = true;
     return batch;
   }
-  batch.clock_ms = clock_ms_;
+  batch.clock_ms = clock_ms_ + counted_down_ms_;
   until = std::min(until, bounds_.end);
   auto next = std::partition_point(changes_.begin(), changes_.end(),
                                    [from](const Change& change) { return PositionBefore(change) < from; });

@@ -63,6 +63,8 @@ class ChangeLog {
   // are moved from. Call this for every applied entry, even one that changes no key. Must run on the state machine's
   // executor. `clock_ms` is the replicated clock after the entry.
   void Append(Index at, std::span<Change> changes, uint64_t clock_ms);
+  // Sets the time that readers add to the replicated clock; see KvStore::CountDown. Thread-safe.
+  void CountDown(uint64_t ms);
   // Deletes all stored changes. Call this after loading a snapshot whose last log index is `at`. A snapshot does not
   // list individual changes, so keeping the older ones would leave a gap in the history.
   void Reset(Index at);
@@ -102,6 +104,7 @@ class ChangeLog {
   std::deque<Change> changes_ ABSL_GUARDED_BY(mutex_);
   size_t bytes_ ABSL_GUARDED_BY(mutex_) = 0;
   uint64_t clock_ms_ ABSL_GUARDED_BY(mutex_) = 0;
+  uint64_t counted_down_ms_ ABSL_GUARDED_BY(mutex_) = 0;
   std::optional<ChangePosition> retained_from_ ABSL_GUARDED_BY(mutex_);
   Bounds bounds_ ABSL_GUARDED_BY(mutex_) = {.begin = {Index{1}}, .end = {Index{1}}};
 };

@@ -21,6 +21,7 @@ struct KvStats {
   bool has_overdue_keys = false;  // whether the latest tick has left expired keys to later ticks
   uint64_t idempotency_records = 0;
   // The following counters are not replicated. They cover the entries that this process has applied.
+  uint64_t deadlines_set_at = 0;  // the index of the latest tick, write of a key with a time to live, or snapshot
   uint64_t expired_leases = 0;
   EarlyDrops early_drops = {};
 };

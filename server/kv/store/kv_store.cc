@@ -165,6 +165,7 @@ void KvStore::Replace(std::shared_ptr<State> state, Index applied) {
   {
     MutexLock lock(mutex_);
     state_.swap(state);
+    OnDeadlinesSet(applied);
     Publish(applied);
   }
   corrupt_ = false;
@@ -192,7 +193,7 @@ WriteOutcome KvStore::ApplyCommand(Command command, Index at) {
   Effects effects;
   WriteOutcome outcome = command.idempotency_key.empty() || !deduplication_ ? Execute(command, at, effects)
                                                                             : ExecuteOnce(command, at, effects);
-  Commit(effects, at);
+  Commit(effects, at, command.op == Command::Op::kClock);
   return outcome;
 }
 
@@ -310,12 +311,14 @@ void KvStore::DeleteOverdueKeys(Effects& effects) const {
 
 // Makes all effects of a log entry visible at once. Slow work stays outside the lock, so that it does not block reads:
 // new values are hashed before locking, and old values are left in `effects` for the caller to free.
-void KvStore::Commit(Effects& effects, Index at) {
+void KvStore::Commit(Effects& effects, Index at, bool is_tick) {
   for (const LeaseId id : effects.ended_leases) {
     for (const std::string& key : state_->leases.KeysOf(id)) effects.keys.emplace(key, std::nullopt);
   }
   std::vector<Change> seen;
+  bool sets_deadlines = is_tick;
   for (const auto& [key, value] : effects.keys) {
+    sets_deadlines = sets_deadlines || (value && value->expires_ms != 0);
     state_->keys.Prepare(key, value);
     // Deleting a key that does not exist changes nothing, so watchers are not notified.
     if (!value && state_->keys.Find(key) == nullptr) continue;
@@ -325,10 +328,16 @@ void KvStore::Commit(Effects& effects, Index at) {
     MutexLock lock(mutex_);
     for (auto& [key, value] : effects.keys) state_->ExchangeKey(key, value);
     for (const LeaseId id : effects.ended_leases) state_->leases.Set(id, std::nullopt);
+    if (sets_deadlines) OnDeadlinesSet(at);
     Publish(at);
   }
   // Notify watchers only after the change, so that a watcher that reads the key finds the new value.
   changes_.Append(at, seen, state_->clock().now_ms);
+}
+
+void KvStore::OnDeadlinesSet(Index at) {
+  stats_.deadlines_set_at = at.value;
+  changes_.CountDown(counted_down_ms_ = 0);
 }
 
 void KvStore::Publish(Index applied) {
@@ -356,7 +365,24 @@ std::optional<VersionedValue> KvStore::Find(std::string_view key) const {
 std::optional<uint64_t> KvStore::RemainingMs(const VersionedValue& found) const {
   if (found.expires_ms == 0) return std::nullopt;
   MutexLock lock(mutex_);
-  return RemainingMsAt(stats_.clock_ms, found.expires_ms);
+  return RemainingMsAt(stats_.clock_ms + counted_down_ms_, found.expires_ms);
+}
+
+void KvStore::CountDown(uint64_t since, uint64_t ms) {
+  MutexLock lock(mutex_);
+  if (since == stats_.deadlines_set_at) changes_.CountDown(counted_down_ms_ = ms);
+}
+
+Transaction KvStore::DeletionOfKeysDueIn(uint64_t since, uint64_t ms) const {
+  Transaction deletion;
+  MutexLock lock(mutex_);
+  if (since != stats_.deadlines_set_at) return deletion;
+  for (const auto& [expires_ms, key] : state_->deadlines) {
+    if (expires_ms > stats_.clock_ms + ms || deletion.then.size() == kMaxSteps) break;
+    deletion.checks.push_back({std::string(key), state_->keys.Find(key)->version.value});
+    deletion.then.push_back({Transaction::Step::Op::kDelete, std::string(key)});
+  }
+  return deletion;
 }
 
 std::optional<Bytes> KvStore::Get(std::string_view key) const {
@@ -378,7 +404,8 @@ KvStore::Page KvStore::List(std::string_view prefix, std::string_view after, siz
     }
     const VersionedValue& found = next->second.get();
     taken += next->first.size() + found.value.size();
-    page.keys.push_back({std::string(next->first), found, RemainingMsAt(stats_.clock_ms, found.expires_ms)});
+    page.keys.push_back(
+        {std::string(next->first), found, RemainingMsAt(stats_.clock_ms + counted_down_ms_, found.expires_ms)});
   }
   return page;
 }

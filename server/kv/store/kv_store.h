@@ -68,6 +68,11 @@ class KvStore : public RawStateMachine {
   std::optional<VersionedValue> Find(std::string_view key) const;
   // For how long a key that Find() has returned will at least still exist. Returns nullopt if it has no time to live.
   std::optional<uint64_t> RemainingMs(const VersionedValue& found) const;
+  // While the clock stands still, RemainingMs subtracts `ms`. This ends when KvStats::deadlines_set_at is not `since`.
+  void CountDown(uint64_t since, uint64_t ms);
+  // Returns a transaction that deletes up to kMaxSteps keys whose deadline is at most `ms` ahead of the clock, on
+  // condition of their versions. It has no steps if KvStats::deadlines_set_at is not `since`.
+  Transaction DeletionOfKeysDueIn(uint64_t since, uint64_t ms) const;
   std::optional<Bytes> Get(std::string_view key) const;
   // Lists the keys that begin with `prefix` and sort after the key `after`, in byte order. The list ends once it has
   // `limit` keys, or once the total size of its keys and values reaches `bytes`.
@@ -103,7 +108,8 @@ class KvStore : public RawStateMachine {
   WriteOutcome ChangeLease(const Command& command, Index at, Effects& effects);
   void AdvanceClock(const ClockTick& tick, Effects& effects);
   void DeleteOverdueKeys(Effects& effects) const;
-  void Commit(Effects& effects, Index at);
+  void Commit(Effects& effects, Index at, bool is_tick);
+  void OnDeadlinesSet(Index at) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void Replace(std::shared_ptr<State> state, Index applied);
   void Publish(Index applied) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
 
@@ -119,6 +125,7 @@ class KvStore : public RawStateMachine {
   std::shared_ptr<State> state_;
   Digest digest_ ABSL_GUARDED_BY(mutex_);
   KvStats stats_ ABSL_GUARDED_BY(mutex_);
+  uint64_t counted_down_ms_ ABSL_GUARDED_BY(mutex_) = 0;
   // A copy of stats_.stored_bytes that can be read without `mutex_`. Every write needs this value, and must not wait
   // while a request that lists keys holds the mutex.
   std::atomic<uint64_t> memory_bytes_{0};

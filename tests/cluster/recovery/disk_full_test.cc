@@ -71,6 +71,26 @@ TEST(FullDisk, OnlyRequestsThatDeleteSomethingUseTheReserve) {
   EXPECT_EQ(cluster.Ask(1, "DELETE", lease).status, 200);
 }
 
+TEST(FullDisk, KeysExpireButLeasesWait) {
+  SmallDisk disk("24m");
+  if (!disk.ok()) GTEST_SKIP() << "mounting a tmpfs is not permitted here: run as root to test a full disk";
+  TestCluster cluster(1, {"-reserve-mib", "4", "-snapshot-log-mib", "0"});
+  cluster.SetDataDirectory(1, disk.path() + "/data");
+  cluster.Start(1);
+  ASSERT_TRUE(cluster.WaitForLeader()) << cluster.ErrorOutput(1);
+  const std::string lease = "/api/leases/" + cluster.Ask(1, "POST", "/api/leases", R"({"ttl_ms":600000})").Field("id");
+  int written = 0;
+  ASSERT_TRUE(Eventually([&] {
+    cluster.Ask(1, "PUT", "/keys/session", R"({"value":"token","ttl_ms":3000})");
+    return cluster.Put(1, std::to_string(++written), kLargeValue).status == 507;
+  }));
+  const std::string remaining = cluster.Ask(1, "GET", lease).Field("remaining_ms");
+
+  EXPECT_TRUE(Eventually([&] { return cluster.Get(1, "session").status == 404; }));
+  EXPECT_EQ(cluster.Put(1, "small", "x").status, 507);
+  EXPECT_EQ(cluster.Ask(1, "GET", lease).Field("remaining_ms"), remaining);
+}
+
 TEST(FullDisk, OnOneNodeDoesNotBlockWrites) {
   SmallDisk disk("24m");
   if (!disk.ok()) GTEST_SKIP() << "mounting a tmpfs is not permitted here: run as root to test a full disk";
