@@ -75,9 +75,12 @@ void MemberKeeper::DropCommittedAddressChanges() {
 // ---- The identity ---------------------------------------------------------------------------------------------------
 
 absl::Status MemberKeeper::OnCommitted(const Entries& committed) {
+  const bool commands_wait = driver_.MustProveClusterId();
   for (const Entry& entry : committed) {
     if (absl::Status status = OnIdentityLearned(parts_.identity.OnCommitted(entry)); !status.ok()) return status;
   }
+  // Start another iteration of the loop, because this one has already looked at the commands.
+  if (commands_wait && !driver_.MustProveClusterId()) parts_.node.Enqueue(Task([] {}));
   if (!committed.empty()) driver_.OnDelivered(committed.back().term);
   return absl::OkStatus();
 }

@@ -16,7 +16,10 @@ NodeConfig EmptyNodeWith(std::vector<NodeId> peers, InitialClusterState state = 
 }
 
 IdentifyRequest CallOfTheFirstCluster() {
-  return {.from = "b", .header = {.cluster_id = UniqueId(1, 1), .to = "a", .to_incarnation = UniqueId(3, 3)}};
+  return {
+      .from = "b",
+      .header = {
+          .cluster_id = UniqueId(1, 1), .to = "a", .incarnation = UniqueId(5, 5), .to_incarnation = UniqueId(3, 3)}};
 }
 
 TEST(SecondCluster, RefusesClientsLongAfterTheLastCall) {
@@ -111,7 +114,8 @@ TEST(SecondCluster, NodeThatWaitsForAPeerFollowsNoNewLeader) {
     reply(ReplyWith(request, {}));
   };
   ASSERT_TRUE(a.node.Start().ok());
-  const AppendRequest append{.term = Term{1}, .leader = "b", .entries = {{Index{1}, Term{1}}}, .header = {.to = "a"}};
+  const AppendRequest append{
+      .term = Term{1}, .leader = "b", .entries = {{Index{1}, Term{1}}}, .leader_last = Index{1}, .header = {.to = "a"}};
   for (const bool is_up : {false, true}) {
     c_answers = is_up;
     a.loop.Advance(10s);
