@@ -76,6 +76,9 @@ const char* PlainWordsFor(const Violation& violation) {
       }
       return "A client has sent its write again, and the cluster has applied it twice: at positions {other_index} and "
              "{index} of the log.";
+    case Violation::kLateCallRepeated:
+      return "A client has sent its write again, and the cluster has applied it twice: the second time at position "
+             "{index} of the log.";
     case Violation::kLeaseExpiredEarly:
       return "Lease {number} has expired after {time} ms, although the cluster had promised {limit} ms. Its holder may "
              "still rely on a lock that another client can now take.";
