@@ -1,5 +1,7 @@
 #include "server/api/assets.h"
 
+#include <algorithm>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -40,7 +42,20 @@ std::string PolicyFor(std::string_view name) {
   return name.starts_with("lab") ? policy : policy + "; frame-ancestors 'none'";
 }
 
+// The page at /lab/NAME finds its files by relative links, which miss them from a deeper path such as /lab/NAME/.
+// Returns the way from such a path to /lab/NAME. It is relative, so that it keeps the prefix of a reverse proxy.
+std::optional<std::string> WayUpToPage(std::string_view path) {
+  constexpr std::string_view kFolder = "/lab/";
+  if (!path.starts_with(kFolder)) return std::nullopt;
+  path.remove_prefix(kFolder.size());
+  std::string way;
+  for (auto depth = std::ranges::count(path, '/'); depth > 0; --depth) way += "../";
+  if (way.empty()) return std::nullopt;
+  return way.append(path.substr(0, path.find('/')));
+}
+
 HttpResponse Serve(const Asset& asset, const HttpRequest& request) {
+  if (auto page = WayUpToPage(request.path())) return {.status = 302, .headers = {{"Location", *std::move(page)}}};
   const bool gzip = AcceptsGzip(request.headers);
   HttpResponse response{.content_type = std::string(ContentType(asset.name)),
                         .static_body = gzip ? asset.gzipped : asset.data};

@@ -6,6 +6,7 @@
 
 #include "lab/cli/page.h"
 #include "lab/course/catalogue.h"
+#include "server/api/assets.h"
 
 namespace raftly {
 namespace {
@@ -26,6 +27,22 @@ TEST(LabServer, ServesThePageButNoApi) {
   EXPECT_EQ(client.Post("/api/lab/run", "{}", "application/json")->status, 404) << "experiments run in the browser";
   EXPECT_EQ(client.Get("/keys/k")->status, 404) << "the lab server has no key-value API";
   EXPECT_EQ(client.Get("/", {{"Host", "elsewhere.example"}})->status, 403);
+}
+
+TEST(LabServer, RedirectsAPathBelowAPageToThatPage) {
+  Router router;
+  RegisterLabAssets(router);
+  for (const auto& [target, location] : {std::pair("/lab/lessons/", "../lessons"),
+                                         {"/lab/figure-8/?utm=a/b", "../figure-8"},
+                                         {"/lab/sandbox/index.html", "../sandbox"},
+                                         {"/lab/lessons//", "../../lessons"},
+                                         {"/lab//example.org", "../"}}) {
+    const HttpResponse response = router.HandleLocally({.method = "GET", .target = target});
+    EXPECT_EQ(response.status, 302) << target;
+    EXPECT_EQ(FindHeader(response.headers, "Location"), location);
+  }
+  for (const char* target : {"/lab/", "/lab/lessons?from=a/b"})
+    EXPECT_EQ(router.HandleLocally({.method = "GET", .target = target}).status, 200) << target;
 }
 
 TEST(LabPage, ContainsBothRunsAndTheEngineAndLoadsNoOtherFiles) {
