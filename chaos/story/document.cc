@@ -3,7 +3,9 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "base/json.h"
+#include "chaos/story/service_checks.h"
 #include "raftly/advanced/protections.h"
 
 namespace raftly {
@@ -44,6 +46,26 @@ Screen ReadScreen(const JsonObject& object) {
   return screen;
 }
 
+std::string ReadChecker(const JsonObject& object) {
+  const std::vector<std::string> names = {kDurability.name,   kLinearizability.name, kOneWritePerIndex.name,
+                                          kLogMatching.name,  kRaftSafety.name,      kAgreement.name,
+                                          kAvailability.name, kStableLeader.name,    kStalledLeader.name,
+                                          kFullDisk.name,     kProgress.name};
+  auto name = object.Get<std::string>("checker", "");
+  if (!name.empty() && !Lists(names, name))
+    object.Fail("checker", absl::StrCat("must be one of ", absl::StrJoin(names, ", ")));
+  return name;
+}
+
+uint64_t ReadFocus(const JsonObject& object, const Experiment& experiment) {
+  const auto focus = object.GetInRange<uint64_t>("focus", 0, kMaxActions, 0);
+  const auto clients = std::ranges::count_if(experiment.actions, IsClientOperation, &Action::what);
+  // Only the run knows how many operations its random clients have.
+  if (!experiment.swarm && focus > static_cast<uint64_t>(clients))
+    object.Fail("focus", absl::StrCat("names no client: the experiment has ", clients));
+  return focus;
+}
+
 nlohmann::ordered_json ScreenAsJson(const Screen& screen) {
   nlohmann::ordered_json json = {{"run", screen.with_protections ? "on" : "off"}, {"step", screen.step}};
   if (!screen.outcome.empty()) json["outcome"] = screen.outcome;
@@ -69,12 +91,12 @@ LabDocument ReadLabDocument(const JsonObject& object) {
     if (!DisableProtection(name, protections))
       object.Fail("compare", absl::StrCat("names no protection: \"", name, "\""));
   }
-  document.checker = object.Get<std::string>("checker", "");
-  document.focus = object.GetInRange<uint64_t>("focus", 0, kMaxActions, 0);
+  document.checker = ReadChecker(object);
   for (const JsonObject& screen : object.Get<std::vector<JsonObject>>("screens", {})) {
     document.screens.push_back(ReadScreen(screen));
   }
   document.experiment = ReadExperiment(object.Get<JsonObject>("experiment"));
+  document.focus = ReadFocus(object, document.experiment);
   return document;
 }
 

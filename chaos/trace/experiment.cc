@@ -132,6 +132,8 @@ class ExperimentReader {
   void CheckNode(const JsonObject& object, std::string_view field, const std::string& name) const;
   std::string Node(const JsonObject& object, std::string_view field, bool required = true) const;
   std::vector<std::string> Nodes(const JsonObject& object, std::string_view field) const;
+  void ReadLink(const JsonObject& object, Action& action) const;
+  void ReadPartition(const JsonObject& object, Action& action) const;
   void ReadMembershipChange(const JsonObject& object, Action& action) const;
   void ReadTimings(const JsonObject& object);
   void ReadSpeeds(const JsonObject& object);
@@ -164,6 +166,22 @@ std::vector<std::string> ExperimentReader::Nodes(const JsonObject& object, std::
   std::vector<std::string> names = object.Get<std::vector<std::string>>(field, {});
   for (const std::string& name : names) CheckNode(object, field, name);
   return names;
+}
+
+void ExperimentReader::ReadLink(const JsonObject& object, Action& action) const {
+  action.from = Node(object, "from");
+  action.to = Node(object, "to");
+  if (action.from == action.to) object.Fail("to", absl::StrCat("must name another node than the sender, ", action.to));
+}
+
+void ExperimentReader::ReadPartition(const JsonObject& object, Action& action) const {
+  action.nodes = Nodes(object, "nodes");
+  if (action.nodes.empty()) object.Fail("nodes", "must name at least one node");
+  // Aliases do not count, because each may stand for a node that the list also names by its id.
+  std::set<std::string> ids(action.nodes.begin(), action.nodes.end());
+  std::erase_if(ids, [](const std::string& name) { return !name.starts_with('n'); });
+  if (std::ssize(ids) == experiment_.nodes + experiment_.non_members + experiment_.spares)
+    object.Fail("nodes", "must leave at least one node for the other side");
 }
 
 // Reads a membership change and rejects it if a node name occurs twice. It cannot detect that an alias such as "L" and
@@ -203,10 +221,8 @@ Action ExperimentReader::ReadAction(const JsonObject& object) const {
   action.what = kind->what;
   const auto has = [kind](unsigned fields) { return (kind->fields & fields) != 0; };
   if (has(kNode | kNodeOrNone)) action.node = Node(object, "node", has(kNode));
-  if (has(kFromTo)) action.from = Node(object, "from");
-  if (has(kFromTo)) action.to = Node(object, "to");
-  if (has(kNodes)) action.nodes = Nodes(object, "nodes");
-  if (has(kNodes) && !object.Has("nodes")) object.Fail("nodes", "is missing");
+  if (has(kFromTo)) ReadLink(object, action);
+  if (has(kNodes)) ReadPartition(object, action);
   if (has(kMembershipChange)) ReadMembershipChange(object, action);
   if (has(kKey)) action.key = ReadWord(object, "key");
   if (has(kValue)) action.value = ReadWord(object, "value");

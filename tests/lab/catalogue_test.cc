@@ -110,6 +110,30 @@ TEST(Catalogue, ParseErrorsNameTheFieldAndItsLine) {
   EXPECT_THAT(error(broken), HasSubstr("field \"experiment.format\" must be 1 (line "));
 }
 
+TEST(Catalogue, ADocumentMayNameEveryCheckerOfARunAndNoOther) {
+  LabDocument document = FindIncident("ack-before-quorum")->document;
+  for (const Experiment& experiment : {document.experiment, Experiment{.duration = Duration(1'000'000), .swarm = 1}}) {
+    for (const LabVerdict& verdict : RunExperiment(experiment).verdicts) {
+      document.checker = verdict.checker;
+      EXPECT_TRUE(ParseLabDocument(ToJson(document).dump()).ok()) << verdict.checker;
+    }
+  }
+  document.checker = "foo";
+  EXPECT_THAT(ParseLabDocument(ToJson(document).dump()).status().ToString(),
+              HasSubstr("field \"checker\" must be one of durability, "));
+}
+
+TEST(Catalogue, TheFocusOfADocumentMustBeOneOfItsClients) {
+  LabDocument document = FindIncident("stale-read")->document;
+  document.focus = 3;
+  EXPECT_TRUE(ParseLabDocument(ToJson(document).dump()).ok());
+  document.focus = 4;
+  EXPECT_THAT(ParseLabDocument(ToJson(document).dump()).status().ToString(),
+              HasSubstr("field \"focus\" names no client: the experiment has 3"));
+  document.experiment.swarm = 1;
+  EXPECT_TRUE(ParseLabDocument(ToJson(document).dump()).ok()) << "only the run knows the number of random clients";
+}
+
 TEST(Catalogue, ASentenceFindsItsStepByTheOutcomeAndNotByTheWording) {
   LabDocument document = FindIncident("stale-read")->document;
   document.screens = {{.step = "op:3", .outcome = "harm", .says = "other words"},

@@ -159,6 +159,27 @@ TEST(ExperimentDocument, ErrorsInMembershipChangesNameTheField) {
   EXPECT_THAT(error("", R"("swarm": 3, "spares": 1)"), StartsWith("field \"spares\" cannot be combined with a swarm"));
 }
 
+TEST(ExperimentDocument, ASplitNeedsNodesOnBothSides) {
+  const auto split = [](const std::string& nodes) { return With(R"(["n1", "F2"])", nodes); };
+  EXPECT_THAT(ErrorOf(split("[]")), StartsWith("field \"actions[2].nodes\" must name at least one node"));
+  EXPECT_THAT(ErrorOf(split(R"(["n5", "n4", "n3", "n2", "n1"])")),
+              StartsWith("field \"actions[2].nodes\" must leave at least one node for the other side"));
+  EXPECT_TRUE(ParseExperiment(split(R"(["n1", "n2", "n3", "n4", "L"])")).ok()) << "L may be one of the four";
+  EXPECT_TRUE(ParseExperiment(With(R"(["n1", "F2"]})"
+                                   "\n  ]",
+                                   R"(["n1", "n2", "n3", "n4", "n5"]}], "spares": 1)"))
+                  .ok())
+      << "the spare is on the other side";
+}
+
+TEST(ExperimentDocument, ALinkNeedsTwoDifferentNodes) {
+  for (const std::string fault :
+       {R"("cut")", R"("delay", "ms": 5)", R"("loss", "percent": 5)", R"("duplicate", "percent": 5)"}) {
+    EXPECT_THAT(ErrorOf(With(R"("heal")", fault + R"(, "from": "n1", "to": "n1")")),
+                StartsWith("field \"actions[0].to\" must name another node than the sender, n1"));
+  }
+}
+
 TEST(ExperimentDocument, InvalidJsonIsRejectedWithItsLine) {
   EXPECT_THAT(ErrorOf(With("\"nodes\": 5,", "\"nodes\": 5")),
               AllOf(StartsWith("invalid JSON: "), HasSubstr("(line 4")));
