@@ -143,6 +143,27 @@ it("partitions five nodes into two and three with two clicks", async () => {
   await expect.poll(() => valuesInRow("matchIndex at n1")).toEqual(["–", "2", "1", "1", "1"]);
 });
 
+it("keeps a cut link when one of its nodes returns from a partition", async () => {
+  await openAt(400, { actions: [{ at_ms: 300, do: "cut", from: "n1", to: "n2" }] });
+  await useTool("Partition");
+  await clickNode("Separate n2");
+  await clickNode("Reconnect n2");
+  await lab.press("Write to the leader");
+  await seek(450);
+  await expect.poll(() => valuesInRow("matchIndex at n1")).toEqual(["–", "1", "2"]);
+});
+
+it("starts over with all protections on, and Undo brings the run back", async () => {
+  await openAt(400, { off: ["pre_vote"], actions: [{ at_ms: 300, do: "power_loss", node: "n2" }] });
+  await idle();
+  await lab.press("Start over");
+  await lab.region("Protections: all on").waitFor();
+  await lab.press("Undo");
+  await lab.region("Protections: 1 off").waitFor();
+  await expect.poll(clockText).toBe("400 ms");
+  await expect.poll(journalText).toMatch(/n2 crashes/);
+});
+
 it("has prepared runs that show what their names say", async () => {
   await open("/lab/sandbox", { reducedMotion: "reduce" });
   const show = async (title: string, t: number) => (await lab.press(title), seek(t));

@@ -9,7 +9,7 @@ import { LogTable } from "@/features/lab/sandbox/LogTable";
 import type { Recording } from "@/features/lab/sandbox/recording";
 import { END_MS, type UntimedAction } from "@/features/lab/sandbox/setup";
 import { StateTable } from "@/features/lab/sandbox/StateTable";
-import { clickOn, nextWrite, separatedAt, TOOLS, type Tool } from "@/features/lab/sandbox/tools";
+import { clickOn, linkFaultsAt, nextWrite, separatedAt, TOOLS, type Tool } from "@/features/lab/sandbox/tools";
 import type { Sandbox } from "@/features/lab/sandbox/useSandbox";
 
 const THE_END = "The sandbox ends after 60 s of simulated time. Go back on the timeline, or start over.";
@@ -37,7 +37,15 @@ export function Cluster({ sandbox, recording, children }: ClusterProps) {
   const act = (...actions: UntimedAction[]) => actions.length > 0 && !ended && sandbox.act(actions);
   const drop = (number: number) => act({ do: "drop_message", number });
   const write = (node: string) => nextWrite(setup, t, node);
-  const context = { tool, separated: separatedAt(setup, t), pending, write, firstEnd };
+  const context = {
+    tool,
+    size: setup.nodes,
+    separated: separatedAt(setup, t),
+    linkFaults: linkFaultsAt(setup, t),
+    pending,
+    write,
+    firstEnd,
+  };
   const clickOf = (id: string) => clickOn(scene.nodes.find((node) => node.id === id)!, context);
   const onClick = (id: string) => {
     const click = clickOf(id);

@@ -39,7 +39,7 @@ function Sandbox({ start }: { start: Start }) {
   };
   const startOver = (changes: Partial<Setup>) =>
     begin({ nodes: setup.nodes, seed: setup.seed, off: setup.off, actions: [], ...changes });
-  const shown = DEMONSTRATIONS.find((demonstration) => demonstration.setup.actions === setup.actions);
+  const shown = DEMONSTRATIONS.find((demonstration) => demonstration.setup === setup);
   const openStory = async () => {
     // With the current time in the URL, the browser's Back button returns to this moment.
     history.replaceState(null, "", await formatFragment(setup, t));
@@ -70,7 +70,12 @@ function Sandbox({ start }: { start: Start }) {
               selected={String(setup.nodes)}
               onSelect={(size) => startOver({ nodes: Number(size) })}
             />
-            <Button onClick={() => startOver(failed ? FIRST_SETUP : { seed: setup.seed + 1 })}>Start over</Button>
+            <Button onClick={() => startOver(failed ? FIRST_SETUP : { seed: setup.seed + 1, off: [] })}>
+              Start over
+            </Button>
+            <Button disabled={!sandbox.undo} onClick={sandbox.undo}>
+              Undo
+            </Button>
             <CopyButton text={async () => new URL(await formatFragment(setup, t), location.href).href}>
               Copy the link
             </CopyButton>

@@ -16,7 +16,7 @@ import {
   withActionsAt,
   type UntimedAction,
 } from "@/features/lab/sandbox/setup";
-import { clickOn, nextWrite, separatedAt, type Tool } from "@/features/lab/sandbox/tools";
+import { clickOn, linkFaultsAt, nextWrite, separatedAt, type Tool } from "@/features/lab/sandbox/tools";
 
 const NODES = ["n1", "n2", "n3"];
 const start = (node: string, t = 0): TraceEvent => ({
@@ -193,7 +193,9 @@ describe("a click on a node", () => {
     scene.nodes.map((node) => {
       const { actions } = clickOn(node, {
         tool,
+        size: 3,
         separated: [],
+        linkFaults: [],
         pending,
         firstEnd,
         write: (id) => nextWrite(FIRST_SETUP, 0, id),
@@ -202,15 +204,28 @@ describe("a click on a node", () => {
     });
 
   it("crashes or restarts it", () => expect(clicks("crash")).toEqual(["power_loss", "start", "power_loss"]));
-  it("moves it to the other side of a partition, and back", () => {
-    let setup = FIRST_SETUP;
-    const sides = [0, 1, 0, 1].map((index, t) => {
+  // Clicks on nodes with the tool Partition, one per millisecond. Returns the sides and the faults after each click.
+  const partition = (indexes: number[], earlier: UntimedAction[] = []) => {
+    let setup = withActionsAt(FIRST_SETUP, 0, earlier);
+    return indexes.map((index, before) => {
+      const t = before + 1;
       const context = { tool: "partition" as const, pending: [], firstEnd: undefined, write: () => ({ do: "put" }) };
-      const { actions } = clickOn(scene.nodes[index]!, { ...context, separated: separatedAt(setup, t) });
-      setup = withActionsAt(setup, t, actions);
-      return separatedAt(setup, t + 1);
+      const network = { size: 3, separated: separatedAt(setup, t), linkFaults: linkFaultsAt(setup, t) };
+      setup = withActionsAt(setup, t, clickOn(scene.nodes[index]!, { ...context, ...network }).actions);
+      return { side: separatedAt(setup, t + 1), faults: linkFaultsAt(setup, t + 1) };
     });
-    expect(sides).toEqual([["n1"], ["n1", "n2"], ["n2"], []]);
+  };
+  it("moves it to the other side of a partition, and back", () =>
+    expect(partition([0, 1, 0, 1]).map(({ side }) => side)).toEqual([["n1"], ["n1", "n2"], ["n2"], []]));
+  it("ends a partition when the last node joins the others", () =>
+    expect(partition([0, 1, 2]).at(-1)!.side).toEqual([]));
+  it("keeps the faults of its links when it changes sides, unless they were repaired", () => {
+    const faults = [
+      { do: "cut", from: "n1", to: "n2" },
+      { do: "delay", from: "n2", to: "n3", ms: 30 },
+    ];
+    expect(partition([1, 1], faults).at(-1)).toEqual({ side: [], faults });
+    expect(partition([1, 1], [...faults, { do: "heal" }]).at(-1)!.faults).toEqual([]);
   });
   it("undoes an earlier click that the engine has not simulated yet", () => {
     expect(clicks("crash", undefined, [{ do: "power_loss", node: "n1" }])).toEqual(["start", "start", "power_loss"]);

@@ -31,9 +31,25 @@ export function separatedAt({ actions }: Setup, t: number): string[] {
   return latest?.nodes ?? [];
 }
 
+const names = ({ node, from, to }: UntimedAction, id: string) => [node, from, to].includes(id);
+
+// Returns the faults of single links and nodes that no repair has ended by the time `t`.
+export function linkFaultsAt({ actions }: Setup, t: number): UntimedAction[] {
+  let faults: UntimedAction[] = [];
+  for (const { at_ms, ...action } of actions) {
+    if (at_ms > t) break;
+    if (["cut", "delay", "isolate"].includes(action.do)) faults.push(action);
+    if (action.do === "heal") faults = faults.filter((fault) => action.node && !names(fault, action.node));
+  }
+  return faults;
+}
+
 export interface ClickContext {
   tool: Tool;
+  // The number of nodes in the cluster.
+  size: number;
   separated: string[];
+  linkFaults: UntimedAction[];
   // The user's latest actions, which the scene does not show yet because the engine is still simulating them.
   pending: UntimedAction[];
   write: (node: string) => UntimedAction;
@@ -42,7 +58,7 @@ export interface ClickContext {
 }
 
 export function clickOn({ id: node, up: shownUp, role }: ReplayedNode, context: ClickContext): Click {
-  const { tool, separated, pending, write, firstEnd } = context;
+  const { tool, size, separated, linkFaults, pending, write, firstEnd } = context;
   const switched = pending.findLast((action) => action.node === node && ["start", "power_loss"].includes(action.do));
   const up = switched ? switched.do === "start" : shownUp;
   const click = (label: string, ...actions: UntimedAction[]) => ({ label, actions });
@@ -63,10 +79,12 @@ export function clickOn({ id: node, up: shownUp, role }: ReplayedNode, context: 
     case "partition": {
       const returns = separated.includes(node);
       const nodes = returns ? separated.filter((other) => other !== node) : [...separated, node];
+      // The engine can only repair all links of a node, so the faults that are not part of the partition are repeated.
+      const kept = linkFaults.filter((fault) => names(fault, node) || fault.do === "isolate");
       return click(
         `${returns ? "Reconnect" : "Separate"} ${node}`,
-        ...(separated.length > 0 ? [{ do: "heal", node }] : []),
-        ...(nodes.length > 0 ? [{ do: "partition", nodes }] : []),
+        ...(separated.length > 0 ? [{ do: "heal", node }, ...kept] : []),
+        ...(nodes.length > 0 && nodes.length < size ? [{ do: "partition", nodes }] : []),
       );
     }
     case "cut":

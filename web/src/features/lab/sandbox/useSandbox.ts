@@ -21,9 +21,15 @@ interface Session {
   t: number;
   // The end of the timeline: the latest time that the user has seen, or the time of the last action.
   reached: number;
+  // The session just before the user's latest change.
+  previous?: Session;
 }
 
 const sessionOf = (setup: Setup, t: number): Session => ({ setup, t, reached: Math.max(t, lastActionTime(setup)) });
+
+// Saves a setup in the URL, so that the run survives a reload.
+const save = (setup: Setup, t: number) =>
+  void formatFragment(setup, t).then((fragment) => history.replaceState(null, "", fragment));
 
 function movedTo(session: Session, time: number): Session {
   const t = Math.max(0, Math.min(END_MS, time));
@@ -35,7 +41,7 @@ export function useSandbox(start: { setup: Setup; t: number }) {
   const [wantsToPlay, setPlaying] = useState(() => start.t === 0 && !prefersReducedMotion());
   const [slowdown, setSlowdown] = useState(40);
   const [run, setRun] = useState<{ setup: Setup; recording: Recording }>();
-  const { setup, t, reached } = session;
+  const { setup, t, reached, previous } = session;
 
   const task = useTask();
   const duration = durationFor(reached);
@@ -55,21 +61,27 @@ export function useSandbox(start: { setup: Setup; t: number }) {
   const advancing = playing && t < simulatedUntil;
   useLayoutEffect(() => {
     if (!advancing) return;
-    let previous: number | undefined;
+    let last: number | undefined;
     let frame = requestAnimationFrame(function advance(now) {
-      const elapsed = Math.min(now - (previous ?? now), MAX_FRAME_MS) / slowdown;
-      previous = now;
+      const elapsed = Math.min(now - (last ?? now), MAX_FRAME_MS) / slowdown;
+      last = now;
       setSession((old) => (old.setup === setup ? movedTo(old, Math.min(old.t + elapsed, simulatedUntil)) : old));
       frame = requestAnimationFrame(advance);
     });
     return () => cancelAnimationFrame(frame);
   }, [advancing, slowdown, setup, simulatedUntil]);
 
-  // Replaces the setup, and saves the new setup in the URL, so that the run survives a reload.
   const change = useCallback((next: Setup, time: number) => {
-    setSession(movedTo(sessionOf(next, 0), time));
-    void formatFragment(next, time).then((fragment) => history.replaceState(null, "", fragment));
+    setSession((old) => ({ ...movedTo(sessionOf(next, 0), time), previous: old }));
+    save(next, time);
   }, []);
+  const undo =
+    previous &&
+    (() => {
+      setPlaying(false);
+      setSession(previous);
+      save(previous.setup, previous.t);
+    });
 
   const act = (actions: UntimedAction[]) => {
     // Just after the cluster's size has changed, the page still shows the old nodes, and some may no longer exist.
@@ -97,6 +109,7 @@ export function useSandbox(start: { setup: Setup; t: number }) {
     setPlaying,
     setSlowdown,
     change,
+    undo,
     act,
     seek,
   };
