@@ -164,7 +164,7 @@ describe("the story", () => {
     expect(svg).not.toContain("var(");
     expect(svg).toMatch(/<rect [^>]*fill="rgb\(255, 255, 255\)"/);
     await page.goto(`data:image/svg+xml,${encodeURIComponent(svg)}`);
-    for (const { text } of STORY.off!.steps)
+    for (const { text } of [...STORY.off!.steps, ...STORY.screens])
       await expect.poll(() => page.locator(":root").textContent()).toContain(text);
   });
 });

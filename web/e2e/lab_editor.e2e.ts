@@ -124,12 +124,22 @@ describe("the editor", () => {
     await page.getByRole("heading", { name: "Pasted" }).waitFor();
   });
 
+  it("explains in the words of a form why the engine refuses its values", async () => {
+    await open(PATH);
+    await lab.unfold("Cluster");
+    const form = page.getByRole("form", { name: "Cluster" });
+    await form.getByLabel("Spare nodes").fill("6");
+    await form.getByRole("button", { name: "Apply" }).click();
+    await form.getByText("Not applied: “Spare nodes” must be from 0 to 4.").waitFor();
+  });
+
   it("shrinks a failing experiment", async () => {
     await open(PATH);
     await lab.press("Shrink");
     await expect.poll(actionCount).toBeLessThan(ACTIONS.length);
     await lab.waitForStory();
     await page.locator('[data-verdicts="off"]').getByText("Violated:").first().waitFor();
+    await lab.region("Summary").getByText(`${INCIDENT.document.screens![0]!.text} step`).waitFor();
   });
 
   it("adds a second run when a protection is switched off", async () => {
@@ -148,7 +158,8 @@ describe("a link", () => {
     await page.getByLabel("Sentence about step 1").fill("All is well so far.");
     await page.getByLabel("Question about step 1").fill("Who leads?");
     await page.getByLabel("Choices").fill("nobody\n* one node");
-    await page.getByRole("form", { name: "Title and text" }).getByRole("button").click();
+    await page.getByRole("form", { name: "Title and text" }).getByRole("button", { name: "Apply" }).click();
+    await page.getByRole("heading", { name: "Lecture 7" }).waitFor();
     await lab.press("Share");
     await lab.copy("Copy the link");
     const link = await eventually("the link", () => lab.clipboard());

@@ -109,6 +109,14 @@ export interface LabDocument {
   experiment: Experiment;
 }
 
+const sortFields = (_: string, value: unknown) =>
+  value?.constructor === Object
+    ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
+    : value;
+
+export const isSameDocument = (a: LabDocument, b: LabDocument | undefined): boolean =>
+  JSON.stringify(a, sortFields) === JSON.stringify(b, sortFields);
+
 export interface Incident {
   name: string;
   row: number;

@@ -48,7 +48,9 @@ export const getIncidents = async () => (await call<Incident[]>(["catalogue"]))[
 export const getProtections = async () => (await call<Protection[]>(["protections"]))[0];
 
 // Validates the JSON of an experiment, with or without its title and explanations. Fills in the default values.
-export const parseDocument = async (text: string) => (await call<LabDocument>(["check"], text))[0];
+// Does not wait for a running simulation.
+export const parseDocument = async (text: string, options?: RunOptions) =>
+  (await call<LabDocument>(["check"], text, { ...options, parallel: true }))[0];
 
 export async function runDocument(document: LabDocument, options?: RunOptions): Promise<Story> {
   return findSavedStory(document) ?? (await call<Story>(["story", "--progress"], JSON.stringify(document), options))[0];

@@ -2,7 +2,7 @@
 // fills in the same template for raftly-lab and raftly-sim.
 import template from "@chaos/story/page.html?raw";
 import { getEngineFile, getSource, savedPart } from "@/api/engine/files";
-import type { LabDocument } from "@/api/lab";
+import { isSameDocument, type LabDocument } from "@/api/lab";
 import type { Report, Story } from "@/api/story";
 
 // An HTML file from raftly-lab or raftly-sim also contains the simulation's result (`story`). Simulating again could
@@ -13,15 +13,9 @@ export const savedDocument = saved.story?.document ?? saved.document;
 // Only the page of a user's application has a report. Such a page contains no engine.
 export const savedReport = saved.report;
 
-const sortFields = (_: string, value: unknown) =>
-  value?.constructor === Object
-    ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
-    : value;
-
 // Returns the simulation result that is stored in this HTML file, if that result was computed from `document`.
 export function findSavedStory(document: LabDocument): Story | undefined {
-  const same = JSON.stringify(saved.story?.document, sortFields) === JSON.stringify(document, sortFields);
-  return same ? saved.story : undefined;
+  return isSameDocument(document, saved.story?.document) ? saved.story : undefined;
 }
 
 // Escapes the two character sequences that can change where an HTML parser ends a <script> element.

@@ -18,8 +18,12 @@ export interface Navigation {
   edit: (document: LabDocument | undefined) => void;
   // Changes the view or the selection without adding an entry to the browser's history.
   look: (change: Partial<Pick<Place, "view" | "row" | "moment">>) => void;
-  undo: () => void;
-  redo: () => void;
+}
+
+// Each function is undefined if there is no such edit.
+export interface EditHistory {
+  undo: (() => void) | undefined;
+  redo: (() => void) | undefined;
 }
 
 // Reading and writing the URL are asynchronous, because the experiment in the URL is compressed. This queue keeps the
@@ -28,7 +32,7 @@ let queue: Promise<unknown> = Promise.resolve();
 const enqueue = (task: () => unknown) => void (queue = queue.then(task).catch(console.error));
 
 // `place` is undefined until the URL has been read.
-export function useAddress(): { place: Place | undefined; canRedo: boolean; navigation: Navigation } {
+export function useAddress(): EditHistory & { place: Place | undefined; navigation: Navigation } {
   const [place, setPlace] = useState<Place>();
   const [newestEdit, setNewestEdit] = useState(0);
   const latest = useRef<Place>({ view: "story", edits: 0 });
@@ -67,9 +71,17 @@ export function useAddress(): { place: Place | undefined; canRedo: boolean; navi
         if (next.view !== "embed" && (next.view !== before.view || next.row !== before.row))
           write(next, "replaceState");
       },
-      undo: () => enqueue(() => history.back()),
-      redo: () => enqueue(() => history.forward()),
     };
   });
-  return { place, canRedo: place !== undefined && place.edits < newestEdit, navigation };
+
+  // The browser moves through its history some time after the request. A second request from the same place, as in a
+  // double click, could move beyond the edits and leave the page.
+  const left = useRef<Place>();
+  const travel = (steps: number) => () => {
+    if (left.current !== place) enqueue(() => history.go(steps));
+    left.current = place;
+  };
+  const undo = place && place.edits > 0 ? travel(-1) : undefined;
+  const redo = place && place.edits < newestEdit ? travel(1) : undefined;
+  return { place, undo, redo, navigation };
 }

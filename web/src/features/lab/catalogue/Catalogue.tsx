@@ -1,6 +1,6 @@
 // Lists the incidents in a suggested reading order. The user can search the list, or group it by rule or by system.
 import { useEffect, useRef, useState } from "react";
-import type { Incident } from "@/api/lab";
+import type { Incident, Protection } from "@/api/lab";
 import { Button } from "@/components/Button";
 import { classNames } from "@/components/classNames";
 import { grouped, ORDERS, type Order } from "@/features/lab/catalogue/catalogueOrder";
@@ -9,20 +9,21 @@ import { INPUT } from "@/features/lab/editor/Labelled";
 
 interface CatalogueProps {
   incidents: Incident[];
+  protections: Protection[];
   chosen: string | undefined;
   onChoose: (name: string) => void;
   onEmpty: () => void;
   onRandom: () => void;
 }
 
-export function Catalogue({ incidents, chosen, onChoose, onEmpty, onRandom }: CatalogueProps) {
+export function Catalogue({ incidents, protections, chosen, onChoose, onEmpty, onRandom }: CatalogueProps) {
   const [order, setOrder] = useState<Order>("first");
   const [query, setQuery] = useState("");
   const list = useRef<HTMLDivElement>(null);
   useEffect(() => {
     list.current?.querySelector('[aria-current="true"]')?.scrollIntoView?.({ block: "nearest" });
   }, [chosen, order]);
-  const found = search(incidents, query);
+  const found = search(incidents, protections, query);
   const entry = (incident: Incident) => (
     <li key={incident.name}>
       <button
@@ -67,7 +68,7 @@ export function Catalogue({ incidents, chosen, onChoose, onEmpty, onRandom }: Ca
         {query.trim() ? `${found.length} of ${incidents.length} incidents match.` : null}
       </p>
       <div ref={list} className="min-h-0 flex-1 overflow-y-auto px-3 py-2">
-        {grouped(found, order).map(([heading, members]) => (
+        {grouped(found, protections, order).map(([heading, members]) => (
           <div key={heading}>
             {heading && <h2 className="px-2.5 pt-3 pb-1 text-xs font-semibold text-muted">{heading}</h2>}
             <ul>{members.map(entry)}</ul>

@@ -1,69 +1,72 @@
 // A form with all fields of one action.
-import { useState, type FormEvent } from "react";
-import type { Action, Experiment } from "@/api/lab";
-import { Button } from "@/components/Button";
+import type { Action } from "@/api/lab";
 import { ACTION_GROUPS, ACTION_KINDS, createAction, type Field } from "@/features/lab/editor/actionKinds";
-import { nodeNamesOf } from "@/features/lab/editor/edits";
+import { EditForm, type FormProps } from "@/features/lab/editor/EditForm";
+import { nodeNamesOf, withAction } from "@/features/lab/editor/edits";
 import { FieldInput, readField } from "@/features/lab/editor/FieldInput";
 import { INPUT, Labelled } from "@/features/lab/editor/Labelled";
+import { checked, LABELS } from "@/features/lab/editor/refusal";
 
-interface ActionFormProps {
-  action: Action;
-  experiment: Experiment;
-  submitLabel: string;
-  onSubmit: (action: Action) => void;
-  onCancel: () => void;
+// In the draft, a number that the user has typed is still a text.
+interface ActionFormProps extends FormProps<Action> {
+  // The position of the action in the experiment, or undefined for a new action.
+  index: number | undefined;
+  onClose: () => void;
 }
 
-export function ActionForm({ action, experiment, submitLabel, onSubmit, onCancel }: ActionFormProps) {
-  const [kind, setKind] = useState(action.do);
+export function ActionForm({ index, ...props }: ActionFormProps) {
+  const { document } = props;
+  const { experiment } = document;
+  const { values, set } = props.draft;
   const time: Field = {
     name: "at_ms",
-    label: "Time (ms)",
+    label: LABELS["at_ms"]!,
     type: "number",
     fractions: true,
     min: 0,
     max: experiment.duration_ms,
   };
-  const fields = [time, ...(ACTION_KINDS.get(kind)?.fields ?? [])];
-  const initial = kind === action.do ? action : createAction(kind, action);
-  const submit = (event: FormEvent<HTMLFormElement>) => {
-    event.preventDefault();
-    const form = new FormData(event.currentTarget);
-    const values = fields.map((field) => [field.name, readField(field, form)]);
-    onSubmit({ at_ms: 0, do: kind, ...Object.fromEntries(values.filter(([, value]) => value !== undefined)) });
-  };
+  const fields = [time, ...(ACTION_KINDS.get(values.do)?.fields ?? [])];
+  const read = fields.map((field) => [field.name, readField(field, values[field.name])]);
+  const action = { at_ms: 0, do: values.do, ...Object.fromEntries(read.filter(([, value]) => value !== undefined)) };
   return (
-    <form aria-label="Action" onSubmit={submit} className="my-1 grid grid-cols-2 gap-2 rounded-lg bg-raised p-2.5">
-      <Labelled label="What happens" wide>
-        <select autoFocus className={INPUT} value={kind} onChange={(event) => setKind(event.target.value)}>
-          {ACTION_GROUPS.map((group) => (
-            <optgroup key={group} label={group}>
-              {[...ACTION_KINDS]
-                .filter(([, known]) => known.group === group)
-                .map(([name, { label }]) => (
-                  <option key={name} value={name}>
-                    {label}
-                  </option>
-                ))}
-            </optgroup>
-          ))}
-        </select>
-      </Labelled>
-      {fields.map((field) => (
-        <FieldInput
-          key={`${field.name} ${field.label} ${field.optional}`}
-          field={field}
-          value={initial[field.name]}
-          nodeNames={nodeNamesOf(experiment)}
-        />
-      ))}
-      <div className="col-span-2 flex justify-end gap-2">
-        <Button onClick={onCancel}>Cancel</Button>
-        <Button type="submit" variant="primary">
-          {submitLabel}
-        </Button>
-      </div>
-    </form>
+    <div className="my-1 rounded-lg bg-raised p-2.5">
+      <EditForm
+        name="Action"
+        submitLabel={index === undefined ? "Add" : "Apply"}
+        check={(options) => checked(withAction(document, action, index), options)}
+        {...props}
+      >
+        <Labelled label="What happens" wide>
+          <select
+            autoFocus={!props.draft.exists}
+            className={INPUT}
+            value={values.do}
+            onChange={(event) => set(createAction(event.target.value, values))}
+          >
+            {ACTION_GROUPS.map((group) => (
+              <optgroup key={group} label={group}>
+                {[...ACTION_KINDS]
+                  .filter(([, known]) => known.group === group)
+                  .map(([name, { label }]) => (
+                    <option key={name} value={name}>
+                      {label}
+                    </option>
+                  ))}
+              </optgroup>
+            ))}
+          </select>
+        </Labelled>
+        {fields.map((field) => (
+          <FieldInput
+            key={field.name}
+            field={field}
+            value={values[field.name]}
+            nodeNames={nodeNamesOf(experiment)}
+            onChange={(value) => set({ ...values, [field.name]: value })}
+          />
+        ))}
+      </EditForm>
+    </div>
   );
 }

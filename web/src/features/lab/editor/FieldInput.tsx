@@ -6,20 +6,29 @@ interface FieldInputProps {
   field: Field;
   value: unknown;
   nodeNames: string[];
+  onChange: (value: string | string[] | boolean) => void;
 }
 
 const NODE_HINTS: Record<string, string> = { leader: "leader now", L: "L: first leader" };
 
-export function FieldInput({ field, value, nodeNames }: FieldInputProps) {
-  const { name, label, optional } = field;
-  const common = { name, required: !optional, defaultValue: String(value ?? ""), className: INPUT };
+export function FieldInput({ field, value, nodeNames, onChange }: FieldInputProps) {
+  const { label, optional } = field;
+  const common = {
+    required: !optional,
+    value: String(value ?? ""),
+    onChange: ({ target }: { target: { value: string } }) => onChange(target.value),
+    className: INPUT,
+  };
+  // The inputs also show a chosen node that the cluster no longer has, so that the user can replace it.
+  const chosen = [value || []].flat().map(String);
+  const nodes = [...new Set([...nodeNames, ...chosen])];
   switch (field.type) {
     case "node":
       return (
         <Labelled label={label}>
           <select {...common}>
             {optional && <option value="">{field.none}</option>}
-            {nodeNames.map((node) => (
+            {nodes.map((node) => (
               <option key={node} value={node}>
                 {NODE_HINTS[node] ?? node}
               </option>
@@ -31,9 +40,15 @@ export function FieldInput({ field, value, nodeNames }: FieldInputProps) {
       return (
         <fieldset className="col-span-2 flex flex-wrap gap-x-3">
           <legend className="text-xs text-muted">{label}</legend>
-          {nodeNames.map((node) => (
+          {nodes.map((node) => (
             <label key={node} className="flex min-h-6 items-center gap-1">
-              <input type="checkbox" name={name} value={node} defaultChecked={[value].flat().includes(node)} />
+              <input
+                type="checkbox"
+                checked={chosen.includes(node)}
+                onChange={({ target }) =>
+                  onChange(target.checked ? [...chosen, node] : chosen.filter((other) => other !== node))
+                }
+              />
               {node}
             </label>
           ))}
@@ -42,7 +57,7 @@ export function FieldInput({ field, value, nodeNames }: FieldInputProps) {
     case "flag":
       return (
         <label className="col-span-2 flex min-h-6 items-center gap-1.5">
-          <input type="checkbox" name={name} defaultChecked={value === true} />
+          <input type="checkbox" checked={value === true} onChange={({ target }) => onChange(target.checked)} />
           {label}
         </label>
       );
@@ -73,9 +88,9 @@ export function FieldInput({ field, value, nodeNames }: FieldInputProps) {
   }
 }
 
-// Reads the value of a field from a submitted form. Returns undefined if an optional field is empty.
-export function readField({ name, type, optional }: Field, form: FormData): unknown {
-  const values = form.getAll(name).filter((value) => value !== "");
-  if (optional && values.length === 0) return undefined;
-  return { node: values[0], text: values[0], nodes: values, number: Number(values[0]), flag: values.length > 0 }[type];
+// Converts the value of an input to the value of its field. Returns undefined if an optional field is empty.
+export function readField({ type, optional }: Field, value: unknown): unknown {
+  const isEmpty = value === false || String(value ?? "") === "";
+  if (optional && isEmpty) return undefined;
+  return { node: value, text: value, nodes: value ?? [], number: Number(value), flag: !isEmpty }[type];
 }

@@ -1,6 +1,6 @@
 // A button that reduces a failing experiment to the smallest experiment with the same violation.
 import { useEffect, useState } from "react";
-import { shrinkExperiment } from "@/api/engine";
+import { parseDocument, shrinkExperiment } from "@/api/engine";
 import type { LabDocument } from "@/api/lab";
 import type { Story } from "@/api/story";
 import { Button } from "@/components/Button";
@@ -23,11 +23,17 @@ export function Shrink({ document, story, onChange }: ShrinkProps) {
   const shrink = () =>
     task.start(
       "Shrinking",
-      (options) => shrinkExperiment(failing === story?.off ? unprotected(document) : document.experiment, options),
-      ({ experiment, report }) => {
-        const shrunk = withShrunk(document, experiment);
-        setResult({ document: shrunk, report });
-        onChange(shrunk);
+      async (options) => {
+        const whole = await parseDocument(JSON.stringify(document), options);
+        const { experiment, report } = await shrinkExperiment(
+          failing === story?.off ? unprotected(whole) : whole.experiment,
+          options,
+        );
+        return { document: withShrunk(whole, experiment), report };
+      },
+      (shrunk) => {
+        setResult(shrunk);
+        onChange(shrunk.document);
       },
     );
   return (

@@ -24,7 +24,7 @@ const node: Field = { name: "node", label: "Node", type: "node", initial: "leade
 const nodeOr = (none: string): Field => ({ name: "node", label: "Node", type: "node", optional: true, none });
 const link: Field[] = [
   { name: "from", label: "From", type: "node", initial: "L" },
-  { name: "to", label: "To", type: "node", initial: "n1" },
+  { name: "to", label: "To", type: "node", initial: "F1" },
 ];
 const word = (name: FieldName, label: string, initial: string): Field => ({
   name,
@@ -131,8 +131,12 @@ export const ACTION_KINDS: ReadonlyMap<string, ActionKind> = new Map(
 );
 
 // Creates an action of the given kind. Each field takes its value from `like` if possible, and else has its default.
+// An optional node always begins empty: an action that can apply to all nodes does so until the user chooses one.
 export function createAction(kind: string, like: Pick<Action, "at_ms"> & Partial<Action>): Action {
-  const values = (ACTION_KINDS.get(kind)?.fields ?? []).map(({ name, initial }) => [name, like[name] ?? initial]);
+  const values = (ACTION_KINDS.get(kind)?.fields ?? []).map(({ name, type, optional, initial }) => {
+    const inherited = (type === "node" && optional) || like[name] === "" ? undefined : like[name];
+    return [name, inherited ?? initial];
+  });
   return { at_ms: like.at_ms, do: kind, ...Object.fromEntries(values.filter(([, value]) => value !== undefined)) };
 }
 

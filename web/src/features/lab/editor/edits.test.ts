@@ -34,11 +34,12 @@ it("a protection is switched off for one run, and switched on for both", () => {
   expect(withProtection(labDocument, "stickiness", true).experiment.off).toEqual([]);
 });
 
-it("a shrunk experiment keeps the title and the comparison, but not the sentences", () => {
+it("a shrunk experiment keeps the title, the comparison, and even the sentences about removed actions", () => {
   const experiment = { ...labDocument.experiment, actions: [] };
   expect(withShrunk(labDocument, { ...experiment, off: ["quorum_commit"] })).toEqual({
     title: labDocument.title,
     compare: ["quorum_commit"],
+    screens: labDocument.screens!.map((screen) => ({ ...screen, step: "none" })),
     experiment: { ...experiment, off: [] },
   });
 });

@@ -46,19 +46,19 @@ export const withoutAction = (document: LabDocument, index: number): LabDocument
   return withActions(document, actions, remaining);
 };
 
-// Adds an action, or replaces the action at `index`. Sets `members_change` if the action needs that setting.
+// Adds an action, or replaces the action at `index`.
 export function withAction(document: LabDocument, action: Action, index = Infinity): LabDocument {
   const actions = [...document.experiment.actions];
   actions.splice(index, 1, action);
-  const changed = withActions(document, actions, actions);
-  const needsPermission = action.do === "member" && !document.experiment.spares;
-  return needsPermission ? withSettings(changed, { members_change: true }) : changed;
+  return withSettings(withActions(document, actions, actions), {});
 }
 
-export const withSettings = (document: LabDocument, settings: Partial<Experiment>): LabDocument => ({
-  ...document,
-  experiment: { ...document.experiment, ...settings },
-});
+// Also sets `members_change` if an action needs that setting.
+export function withSettings(document: LabDocument, settings: Partial<Experiment>): LabDocument {
+  const experiment = { ...document.experiment, ...settings };
+  const needsPermission = !experiment.spares && experiment.actions.some((action) => action.do === "member");
+  return { ...document, experiment: needsPermission ? { ...experiment, members_change: true } : experiment };
+}
 
 // Switches the protection `name` on or off. Switching it off makes the lab compare a run with it to a run without it.
 export function withProtection(document: LabDocument, name: string, on: boolean): LabDocument {
@@ -73,15 +73,20 @@ export const unprotected = ({ experiment, compare }: LabDocument): Experiment =>
   off: [...experiment.off, ...compare],
 });
 
-// Replaces the experiment with its minimized version. Drops the explanations, because they describe the old actions.
-export const withShrunk = (
-  { focus: _, screens: _screens, ...document }: LabDocument,
-  shrunk: Experiment,
-): LabDocument => ({
-  ...document,
-  compare: document.compare.filter((name) => shrunk.off.includes(name)),
-  experiment: { ...shrunk, off: shrunk.off.filter((name) => !document.compare.includes(name)) },
-});
+// Replaces the experiment with its minimized version, whose actions are some of the document's actions, in the same
+// order. Requires: the engine has written both, so that equal actions have equal JSON.
+export function withShrunk(document: LabDocument, shrunk: Experiment): LabDocument {
+  const { actions } = document.experiment;
+  const kept: Action[] = [];
+  for (const action of actions) {
+    if (JSON.stringify(action) === JSON.stringify(shrunk.actions[kept.length])) kept.push(action);
+  }
+  return {
+    ...withActions(document, actions, kept),
+    compare: document.compare.filter((name) => shrunk.off.includes(name)),
+    experiment: { ...shrunk, off: shrunk.off.filter((name) => !document.compare.includes(name)) },
+  };
+}
 
 // Returns an action that drops a message. The action runs just before the message is sent, so no earlier event changes.
 export const dropMessage = (number: number, sent: number): Action => ({

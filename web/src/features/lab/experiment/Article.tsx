@@ -14,11 +14,10 @@ const HINTS = {
 };
 
 export function Article({ lab }: { lab: Lab }) {
-  const { incident, document, story, place, heading, questions } = lab;
+  const { incident, document, story, changed, heading, questions } = lab;
   // The summary, the verdicts and the background would give away the answer to an open question.
   const revealed = story && !questions.some(isOpen);
   const tellsEvent = story ? revealed : !document?.screens?.some(({ question }) => question);
-  const changed = incident && place.document;
   const random = document?.experiment.swarm !== undefined;
   const hint =
     document && !incident && (random ? HINTS.random : document.experiment.actions.length === 0 && HINTS.empty);

@@ -7,6 +7,7 @@ import { cursorOf, selectRow } from "@/features/lab/cursor";
 import { RunStatus } from "@/features/lab/experiment/RunStatus";
 import type { Lab } from "@/features/lab/experiment/useLab";
 import { Lecture } from "@/features/lab/story/Lecture";
+import { isOpen } from "@/features/lab/story/questions";
 import { runTitlesOf } from "@/features/lab/story/rows";
 import { Slides } from "@/features/lab/story/Slides";
 
@@ -35,9 +36,18 @@ export function Presentation({ lab }: { lab: Lab }) {
   // the most important step.
   const isLecture = place.view === "lecture";
   const start = isLecture ? 0 : questions[0]?.row;
-  const row = (place.row === undefined ? start : undefined) ?? cursorOf(story, place).row ?? 0;
+  const wanted = (place.row === undefined ? start : undefined) ?? cursorOf(story, place).row ?? 0;
+  // No key and no link leads past an open question. The answer selects its slide, so that the reader sees the feedback.
+  const row = Math.min(wanted, questions.find(isOpen)?.row ?? wanted);
   const onRow = (next: number) => navigation.look(selectRow(story, next));
-  const slides = { story, title, titles: runTitlesOf(story, lab.protections), questions, row, onRow };
+  const asked = questions.map((question) => ({
+    ...question,
+    onChoose: (choice: number) => {
+      onRow(question.row);
+      question.onChoose(choice);
+    },
+  }));
+  const slides = { story, title, titles: runTitlesOf(story, lab.protections), questions: asked, row, onRow };
   if (isLecture) return <Lecture {...slides} onLeave={() => navigation.look({ view: "story" })} />;
   return (
     <Slides {...slides}>

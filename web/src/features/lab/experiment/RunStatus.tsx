@@ -1,7 +1,10 @@
 // Explains why the page has no current result: the link is damaged, or the experiment is running, stopped or invalid.
 import { Button } from "@/components/Button";
+import { explainRefusal } from "@/features/lab/editor/refusal";
 import type { Lab } from "@/features/lab/experiment/useLab";
 import { Problem, TaskStatus } from "@/features/lab/tasks/TaskStatus";
+
+const FAILURE = "The experiment cannot run";
 
 export function RunStatus({ lab: { problem, document, task, rerun } }: { lab: Lab }) {
   if (problem) return <Problem>{problem}</Problem>;
@@ -13,10 +16,11 @@ export function RunStatus({ lab: { problem, document, task, rerun } }: { lab: La
       </p>
     );
   }
-  const floating = task.state.status === "running";
+  if (task.state.status === "failed")
+    return <Problem>{`${FAILURE}: ${explainRefusal(task.state.error, document)}`}</Problem>;
   return (
-    <div className={floating ? "fixed bottom-6 left-1/2 z-20 w-80 -translate-x-1/2" : "empty:hidden"}>
-      <TaskStatus task={task} failure="The experiment cannot run" />
+    <div className="fixed bottom-6 left-1/2 z-20 w-80 -translate-x-1/2 empty:hidden">
+      <TaskStatus task={task} failure={FAILURE} />
     </div>
   );
 }

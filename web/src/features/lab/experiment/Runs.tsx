@@ -62,8 +62,9 @@ export function Runs({ lab, story, document, report }: RunsProps) {
     setEvidence({ story, run, events });
     setTarget({ run });
   };
-  // The violation of the TLA+ specification was recorded for the original incident, so it is hidden after an edit.
-  const forbidden = place.document ? undefined : lab.incident?.forbidden;
+  // The violation of the TLA+ specification and the differences from the real event hold only for the original run.
+  const original = lab.changed ? undefined : lab.incident;
+  const forbidden = original?.forbidden;
   const showForbidden = (t: number) => {
     look({ view: "diagram", ...selectTime(story, t, "off") });
     setEvidence(undefined);
@@ -79,7 +80,7 @@ export function Runs({ lab, story, document, report }: RunsProps) {
   const autoplay = !report && place.edits === 0 && place.row === undefined && view === "story";
   // The author of a failing application needs the diagnosis before the player.
   const playback = (
-    <Playback story={story} protections={lab.protections} autoplay={autoplay} differs={lab.incident?.differs} />
+    <Playback story={story} protections={lab.protections} autoplay={autoplay} differs={original?.differs} />
   );
 
   return (

@@ -24,6 +24,7 @@ export function Sidebar({ lab, pane, onOpened }: { lab: Lab; pane: Pane; onOpene
     return (
       <Catalogue
         incidents={lab.incidents}
+        protections={lab.protections}
         chosen={lab.incident?.name}
         onChoose={open}
         onEmpty={() => open(FREE)}

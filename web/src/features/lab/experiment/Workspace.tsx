@@ -4,6 +4,7 @@ import { classNames } from "@/components/classNames";
 import { Tabs } from "@/components/Tabs";
 import { Article } from "@/features/lab/experiment/Article";
 import { Header } from "@/features/lab/experiment/Header";
+import { RunStatus } from "@/features/lab/experiment/RunStatus";
 import { PANES, Sidebar, type Pane } from "@/features/lab/experiment/Sidebar";
 import type { Lab } from "@/features/lab/experiment/useLab";
 
@@ -44,6 +45,11 @@ export function Workspace({ lab }: { lab: Lab }) {
             onSelect={setPane}
             className="border-b border-line px-2 max-wide:hidden"
           />
+          {!showsRun && (
+            <div className="empty:hidden wide:hidden">
+              <RunStatus lab={lab} />
+            </div>
+          )}
           <div
             id={`pane-${pane}`}
             role="tabpanel"

@@ -2,8 +2,6 @@
 import { act, configure, fireEvent, render, screen, waitFor, within } from "@testing-library/react";
 import { beforeEach, expect, it, vi } from "vitest";
 import * as engine from "@/api/engine";
-import type { Action } from "@/api/lab";
-import { ActionForm } from "@/features/lab/editor/ActionForm";
 import { LabPage } from "@/features/lab/experiment/LabPage";
 import { withTimers } from "@/features/lab/player/details";
 import { documentWithQuestion, incident, labDocument, protections, story } from "@/test/labStory";
@@ -44,7 +42,6 @@ function open(address: string) {
   render(<LabPage />);
 }
 const click = (name: string | RegExp, role = "button") => fireEvent.click(screen.getByRole(role, { name }));
-const type = (label: string, value: string) => fireEvent.change(screen.getByLabelText(label), { target: { value } });
 const region = async (name: string | RegExp) => within(await screen.findByRole("region", { name }));
 
 it("a screen reader gets the shared steps, then each run with its logs and its outcome", async () => {
@@ -164,29 +161,32 @@ it.each(["", "#view=diagram", "#view=embed", "#view=lecture&step=2"])(
   },
 );
 
+it.each(["lecture", "embed"])("in the view %s, neither a link nor End leads past an open question", async (view) => {
+  runDocument.mockResolvedValue({ ...story, document: documentWithQuestion });
+  open(`/lab/lost#view=${view}&step=4`);
+  const steps = await screen.findByRole("navigation", { name: "Steps" });
+  expect(steps).toHaveTextContent("Step 2 of 4");
+  fireEvent.keyDown(window, { key: "End" });
+  expect(document.body).not.toHaveTextContent("is gone");
+  click("Nothing");
+  expect(document.body).toHaveTextContent("Not quite.");
+  fireEvent.keyDown(window, { key: "End" });
+  expect(document.body).toHaveTextContent("is gone");
+});
+
+it.each([
+  ["commit by majority", 1],
+  ['"isolated leader" etcd', 1],
+  ["“commit by majority”", 1],
+  ['"leader isolated"', 0],
+])("the search for %s finds %i incidents", async (value, count) => {
+  open("/lab/lost");
+  await screen.findByLabelText("Verdicts");
+  fireEvent.change(screen.getByLabelText("Search incidents"), { target: { value } });
+  expect(screen.getByText(/incidents match/)).toHaveTextContent(`${count} of 1`);
+});
+
 it("an unknown incident is an error", async () => {
   open("/lab/misspelt");
   expect(await screen.findByRole("alert")).toHaveTextContent("There is no incident named “misspelt”");
-});
-
-it.each<Action>([
-  { at_ms: 5.5, do: "put", node: "F1", key: "a", value: "b", timeout_ms: 200, retries: 3 },
-  { at_ms: 5, do: "member", node: "L", learn: ["n1", "n2"], promote: true, leave: ["F1"] },
-  { at_ms: 5, do: "full_disk", node: "n1", full: false },
-  { at_ms: 5, do: "loss", from: "n1", to: "n2", percent: 0 },
-  { at_ms: 0, do: "heal" },
-])("the form for $do keeps every field that the user does not change", (action) => {
-  const onSubmit = vi.fn();
-  render(
-    <ActionForm
-      action={action}
-      experiment={labDocument.experiment}
-      submitLabel="Apply"
-      onSubmit={onSubmit}
-      onCancel={vi.fn()}
-    />,
-  );
-  type("Time (ms)", "7");
-  click("Apply");
-  expect(onSubmit).toHaveBeenCalledWith({ ...action, at_ms: 7 });
 });

@@ -1,11 +1,12 @@
 // The state of the lab's page: the list of incidents, the open experiment, and the result of simulating it.
 import { useEffect, useMemo, useState } from "react";
 import { getIncidents, getProtections, savedDocument, savedReport } from "@/api/engine";
-import type { Incident, LabDocument, Protection } from "@/api/lab";
+import { isSameDocument, type Incident, type LabDocument, type Protection } from "@/api/lab";
 import { FREE } from "@/features/lab/address/address";
 import { FIRST_INCIDENT } from "@/features/lab/address/paths";
-import { useAddress, type Navigation, type Place } from "@/features/lab/address/useAddress";
+import { useAddress, type EditHistory, type Navigation, type Place } from "@/features/lab/address/useAddress";
 import { FREE_LAB, titleOf } from "@/features/lab/document";
+import { useDraftStore, type DraftStore } from "@/features/lab/editor/drafts";
 import { withTimers } from "@/features/lab/player/details";
 import { useQuestions, type Asked } from "@/features/lab/story/questions";
 import { useStory, type StoryState } from "@/features/lab/tasks/useStory";
@@ -27,7 +28,7 @@ interface Opened {
   problem?: string;
 }
 
-export interface Lab extends Catalogue, Opened, StoryState {
+export interface Lab extends Catalogue, Opened, StoryState, EditHistory {
   place: Place;
   title: string;
   // The heading of the page: the headline of the incident, unless the user has written another title.
@@ -35,7 +36,9 @@ export interface Lab extends Catalogue, Opened, StoryState {
   // Identifies the open incident or experiment. An edit changes it only by changing the fields `incident` or `swarm`.
   subject: string;
   questions: Asked[];
-  canRedo: boolean;
+  // Whether the open experiment differs from the incident on which it is based.
+  changed: boolean;
+  drafts: DraftStore;
   navigation: Navigation;
 }
 
@@ -57,7 +60,8 @@ function resolve(place: Place, { incidents }: Catalogue): Opened {
 
 // Returns undefined until the page has read its URL.
 export function useLab(): Lab | undefined {
-  const { place, canRedo, navigation } = useAddress();
+  const { place, ...address } = useAddress();
+  const drafts = useDraftStore();
   const [catalogue, setCatalogue] = useState<Catalogue>();
   const [failure, setFailure] = useState<Opened>({});
   useEffect(() => {
@@ -75,19 +79,24 @@ export function useLab(): Lab | undefined {
   const storyState = useStory(timed, subject);
   const questions = useQuestions(storyState.story);
   const title = document?.title || incident?.title || (document ? titleOf(document) : "");
+  const changed = useMemo(
+    () => incident !== undefined && !isSameDocument(incident.document, document),
+    [incident, document],
+  );
   const empty = { incidents: [], protections: [] };
   return (
     place && {
       ...(catalogue ?? empty),
       ...opened,
       ...storyState,
+      ...address,
       place,
       title,
       heading: title === incident?.title ? incident.headline : title,
       subject,
       questions,
-      canRedo,
-      navigation,
+      changed,
+      drafts,
     }
   );
 }

@@ -6,7 +6,7 @@ import type { Story } from "@/api/story";
 import { resolveColour } from "@/features/lab/resolveColour";
 import { layoutLogs } from "@/features/lab/story/layoutLogs";
 import { Logs } from "@/features/lab/story/Logs";
-import { runNamesOf, stepOf, type RunTitles } from "@/features/lab/story/rows";
+import { runNamesOf, sentencesOf, stepOf, type RunTitles } from "@/features/lab/story/rows";
 
 const MARGIN = 24;
 const COLUMN_WIDTH = 500;
@@ -38,6 +38,9 @@ function stepBlock(story: Story, row: number, run: "on" | "off"): Block | undefi
   if (!step) return undefined;
   const words = [row === story.first_difference && "First difference:", step.label, step.text].filter(Boolean);
   const text = paragraph(words.join(" "), PICTURE_WIDTH, step.bad ? "down" : "ink");
+  const sentences = sentencesOf(story, run).filter((sentence) => sentence.row === row);
+  const comment = paragraph(sentences.map(({ screen }) => screen.text).join(" "), PICTURE_WIDTH, "ink", 14, true);
+  const logsEnd = text.height + 6 + layoutLogs(step, PICTURE_WIDTH).height;
   const element = (
     <>
       {paragraph(String(row + 1), COLUMN_WIDTH, "muted", 14, true).element}
@@ -45,9 +48,10 @@ function stepBlock(story: Story, row: number, run: "on" | "off"): Block | undefi
       <g transform={`translate(${NUMBER_WIDTH} ${text.height + 6})`}>
         <Logs step={step} width={PICTURE_WIDTH} />
       </g>
+      {comment.height > 0 && <g transform={`translate(${NUMBER_WIDTH} ${logsEnd})`}>{comment.element}</g>}
     </>
   );
-  return { height: text.height + 6 + layoutLogs(step, PICTURE_WIDTH).height, element };
+  return { height: logsEnd + comment.height, element };
 }
 
 function StoryPicture({ story, title, titles }: { story: Story; title: string; titles: RunTitles }) {
