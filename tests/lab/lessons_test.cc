@@ -10,6 +10,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "chaos/story/comparison.h"
+#include "chaos/story/story.h"
 #include "lab/course/catalogue.h"
 #include "lab/course/grading.h"
 #include "lab/run/experiment_runner.h"
@@ -37,6 +38,77 @@ std::vector<std::string> AllChoices(const Exercise& exercise) {
     }
   }
   return choices;
+}
+
+// Returns every attempt that `exercise` allows.
+std::vector<Attempt> AllAttempts(const Exercise& exercise) {
+  std::vector<Attempt> attempts = {{}};
+  for (size_t i = 0; i < attempts.size() && attempts[i].size() < std::max<size_t>(exercise.allow.count, 1); ++i) {
+    for (const std::string& choice : AllChoices(exercise)) {
+      Attempt longer = attempts[i];
+      longer.push_back(choice);
+      attempts.push_back(std::move(longer));
+    }
+  }
+  return attempts;
+}
+
+// Words from the explanation of an exercise, and what a run's story must say for them to be true.
+struct Claim {
+  const char* exercise;
+  const char* words;
+  const char* story;              // a regular expression for the texts of the steps
+  bool with_protections = false;  // the words are about the run with all protections, not about the graded one
+};
+
+constexpr auto kClaims = std::to_array<Claim>({
+    {"stop-five", "split into two pairs, neither pair can commit a write",
+     "n1 crashes.*cuts n[2-5] and n[2-5] off(?!.*answers OK)"},
+    {"two-leaders", "share a server, here n2", "n2 votes for n3 in term 1, although it has already voted for n1"},
+    {"two-leaders", "n2 would follow both leaders", "Term 1 has two leaders"},
+    {"one-cut", "The heartbeats of n3 still arrive, so nobody starts an election",
+     "all messages from n1 to n3 and from n2 to n3\\.(?!.*elect)"},
+    {"one-cut", "n3 never knows that a majority has a write", "(n3 does not confirm it.*){3}"},
+    {"one-cut", "n3 gives up, and the others elect a new leader", "n3 steps down.*n[12] is elected", true},
+    {"lose-a-write", "the other three are a majority, and elect a leader that has never seen it",
+     "cuts (n[1-4]) and n5 off.*(?!\\1)n[1-4] does not have the confirmed write"},
+    {"save-the-write", "with the empty entry of the new leader in it", "of term 1 was replaced by one of term 2"},
+    {"lose-without-sync", "n2 had the order only in memory, so the power cut wipes it",
+     "n2 loses power.*n2 has lost order-44"},
+    {"lose-without-sync", "n1 and n2 are a majority, and neither knows of the order",
+     "n1 is elected leader of term 2 with a vote from n2. n1 does not have"},
+    {"which-disk-rule", "nobody got an OK for it", "has not confirmed the write order-45.*removes half a record"},
+    {"elect-the-wrong-one", "n1 misses the order, and raises its term in one election after another",
+     "cuts n1 off.*order-55.*n1 starts one election after another"},
+    {"elect-the-wrong-one", "that term ends the leadership of n3, and n1 is the first to ask for votes",
+     "n3 steps down as leader because n1 has started an election.*n1 is elected"},
+    {"which-read-rule", "n3 has given up by the time the shop asks",
+     "n3 steps down.*asks n3 for price|asks n3 for price. n3 does not answer"},
+    {"old-price", "By its slow clock, n3 has not waited long enough to give up",
+     "clock of n3 now runs 50% too slowly.*n3 answers \"100\".*n3 steps down"},
+    {"old-price", "already elected a leader, which confirms the price 80",
+     "(n[12]) is elected.*=80 to \\1. \\1 answers OK"},
+    {"two-majorities", "n5 and its partner count three voters, and commit the order",
+     "cuts n[34] and n5 off.*the voters are now n3, n4 and n5.*n5 answers OK once a majority"},
+    {"two-majorities", "The other three servers still count five, and elect a leader",
+     "cuts (n[34]) and n5 off.*Two groups.*(?!\\1)n[1-4] is elected leader of term 2"},
+    {"pay-twice", "With two, the OK comes after the shop has stopped waiting",
+     "The disks of n. and n. now need.*stops waiting.*applied a second time"},
+    {"three-servers", "n1 counts two of three copies, and commits order 93",
+     "2 of 3 nodes have it.*n1 commits order-93"},
+    {"three-servers", "the log of n2 still ends in term 1, so n2 votes for n3, and deletes the order",
+     "no majority has an entry of its own term.*n3 is elected leader of term 4 with a vote from n2.*n2 deletes "
+     "order-93"},
+    // No later crash is accepted.
+    {"three-servers", "A moment later, n3 cannot win", "n1 commits order-93[^.]*\\. The network cuts n1 off"},
+});
+
+std::string TextOfSteps(const Experiment& experiment, const LabDocument& document) {
+  const Story story =
+      TellStory(experiment, RunExperiment(experiment), {.checker = document.checker, .focus = document.focus});
+  std::string text;
+  for (const StoryStep& step : story.steps) absl::StrAppend(&text, step.text, " ");
+  return text;
 }
 
 // Returns the texts of the lesson's screens and exercises, in the order in which a learner reads them.
@@ -184,6 +256,31 @@ TEST_P(EveryLesson, MostChangesToASolutionAreAllowedButDoNotSolveTheExercise) {
       if (Graded(exercise, attempt).solved) ++solved;
     }
     EXPECT_LE(2 * solved, choices.size()) << exercise.name;
+  }
+}
+
+// The page shows one explanation, whichever attempt has solved the exercise.
+TEST_P(EveryLesson, AnExplanationIsTrueForEveryAttemptThatSolvesItsExercise) {
+  for (const Exercise& exercise : lesson_.exercises) {
+    std::vector<Claim> claims;
+    std::string unproven = exercise.explanation;
+    for (const Claim& claim : kClaims) {
+      if (claim.exercise != exercise.name) continue;
+      claims.push_back(claim);
+      EXPECT_EQ(absl::StrReplaceAll({{claim.words, ""}}, &unproven), 1) << exercise.name << ": " << claim.words;
+    }
+    EXPECT_THAT(unproven, testing::Not(testing::ContainsRegex("n[0-9]"))) << "words about a server belong in kClaims";
+    for (const Attempt& attempt : AllAttempts(exercise)) {
+      const Grade grade = Graded(exercise, attempt);
+      if (!grade.solved) continue;
+      const LabDocument& document = grade.document;
+      for (const Claim& claim : claims) {
+        const bool is_protected = claim.with_protections || grade.with_protections;
+        const std::string story = TextOfSteps(is_protected ? document.experiment : Unprotected(document), document);
+        EXPECT_TRUE(std::regex_search(story, std::regex(claim.story)))
+            << absl::StrJoin(attempt, " ") << " does not show that \"" << claim.words << "\": " << story;
+      }
+    }
   }
 }
 
