@@ -8,6 +8,7 @@
 #   web.sh test           installs Node and Chromium, builds the server, and runs unit and e2e
 #   web.sh unit           component and reducer tests (Vitest)
 #   web.sh e2e            tests the page in Chromium with real clusters of build/release/bin/raftly-server
+#   web.sh layout         checks the pictures of all lessons and lectures in four window sizes; e2e checks only some
 #   web.sh engine         used by `engine.sh test`: tests the lab's engine, the static site and saved pages
 #   web.sh site           writes the lab and the documentation to build/site; SITE_URL is its public address,
 #                         and REPOSITORY_URL that of the source code
@@ -113,6 +114,11 @@ case ${1:-} in
     e2e_tests
     node scripts/summary.mjs reports/e2e.xml && exit $failed
     ;;
+  layout)
+    needs_browser layout
+    needs_node
+    RAFTLY_EXHAUSTIVE=1 npx --no-install vitest run --config e2e/vitest.config.ts lab_layout
+    ;;
   engine | site)
     ../tools/deps.sh web
     find_chromium || { echo "web.sh $1: Chromium is required (apt-get install chromium)" >&2; exit 1; }
@@ -137,7 +143,7 @@ case ${1:-} in
     [[ -n ${2:-} ]] || xvfb-run --auto-servernum --server-args '-screen 0 1920x2000x24' ../tools/terminals_picture.sh
     ;;
   *)
-    echo 'usage: web.sh build|check|install|format|test|unit|e2e|engine|site|screenshots' >&2
+    echo 'usage: web.sh build|check|install|format|test|unit|e2e|layout|engine|site|screenshots' >&2
     exit 2
     ;;
 esac

@@ -104,6 +104,41 @@ it("an open question shows the shop's request, but not the answer to that reques
   await shows(screens[index - 1]!.text);
 });
 
+it("no picture shows the credit before the question about it is answered", async () => {
+  await open("/lab/lesson-retries#screen=8");
+  await expect.poll(described).toContain("What is credit?");
+  expect(await described()).not.toContain("credit is");
+  await page.getByRole("button", { name: "Show me the answer" }).press("Enter");
+  await expect.poll(described).toContain("credit is 10");
+});
+
+it("keys act on what has the focus, and the focus stays on the page", async () => {
+  const focused = () => page.evaluate(() => document.activeElement!.textContent);
+  await open(QUESTION_PATH);
+  await lab.press("Words");
+  await page.keyboard.press("PageDown");
+  expect(await page.getByText("Choose an answer to go on").count()).toBe(1);
+  await lab.press("Close");
+  await page.getByRole("button", { name: "Show me the answer" }).press("Enter");
+  expect(await focused()).toBe(`✔ ${QUESTION.choices[QUESTION.answer]}`);
+  await page.goto(server.url + EXERCISE_PATH);
+  await lab.press("Give me a hint");
+  await page.keyboard.press("Enter");
+  expect(await focused()).toBe("No more hints");
+  await page.keyboard.press("ArrowLeft");
+  await shows(COMMIT.recap[0]!);
+});
+
+it.each([QUESTION_PATH, EXERCISE_PATH])("%s offers another try if the engine does not load", async (path) => {
+  await open("/lab/teaching");
+  await page.route("**/*.wasm.gz", (route) => route.fulfill({ status: 304 }));
+  await page.goto(server.url + path);
+  await page.getByRole("alert").waitFor();
+  await page.unrouteAll();
+  await lab.press("Try again");
+  await picture().waitFor();
+});
+
 it("a question promises that the picture moves on only if it does", async () => {
   await open(QUESTION_PATH);
   await shows("It moves on when you answer");
@@ -111,14 +146,6 @@ it("a question promises that the picture moves on only if it does", async () => 
   await expect.poll(described).toContain("deleted");
   await shows("Choose an answer to go on");
   await expect.poll(() => page.getByText("It moves on when you answer").count()).toBe(0);
-});
-
-it("a picture with lists of voters and three entries fits on a small laptop", async () => {
-  await open("/lab/lesson-membership#screen=4", { viewport: { width: 1280, height: 720 } });
-  await lab.press("Show me the answer");
-  await expect.poll(described).toContain("2 of 4 copies");
-  const bottomOf = (element: Element) => element.getBoundingClientRect().bottom;
-  await expect.poll(() => picture().evaluate(bottomOf)).toBeLessThan(await lab.region(/^Screen/).evaluate(bottomOf));
 });
 
 it("a screen plays by itself, and can be paused, stepped through and played again with the keyboard", async () => {
@@ -139,10 +166,8 @@ describe("an exercise", () => {
   it("replays an attempt from its beginning", async () => {
     await open(EXERCISE_PATH, { reducedMotion: "no-preference" });
     await attempt(LOSE_A_WRITE, LOSE_A_WRITE.solution);
-    await lab
-      .region(/^Your run/)
-      .locator("li:first-child > [aria-current=step]")
-      .waitFor();
+    await lab.region(/^Your run/).waitFor();
+    await lab.region("All steps").locator("li:first-child > [aria-current=step]").waitFor();
     await lab
       .region(/^Your run/)
       .locator("[data-message]")
@@ -158,7 +183,7 @@ describe("an exercise", () => {
     await attempt(LOSE_A_WRITE, wrong);
     await page.locator("[data-grade=unsolved]").getByText(grade.text).waitFor();
     await lab
-      .region(/^Your run/)
+      .region("All steps")
       .getByRole("button", { name: /cuts n1 and n2 off/ })
       .click();
     await expect.poll(described).toContain("The network is cut between n1 and n3");
@@ -168,6 +193,18 @@ describe("an exercise", () => {
     await shows(LOSE_A_WRITE.explanation);
     await expect.poll(() => page.getByLabel("First server").inputValue()).toBe("n5");
     await expect.poll(() => page.getByText("✔ solved").count()).toBe(0);
+  });
+
+  it("grades and records an attempt that follows a run with the protection on", async () => {
+    await open(EXERCISE_PATH);
+    await lab.press("Show the solution");
+    await page.getByLabel("Now try it with the protection on").check();
+    await attempt(LOSE_A_WRITE, ["split:n1,n2@before"]);
+    await shows("Not yet.");
+    await lab.press("Show the solution");
+    await page.getByLabel("Now try it with the protection on").check();
+    await lab.press("Run it");
+    await page.getByText("✔ solved").waitFor();
   });
 
   it("runs the same fault with the protection on, and opens in the full lab", async () => {
@@ -195,7 +232,9 @@ describe("progress", () => {
     await shows(`Solved: ${LOSE_A_WRITE.title}`);
     await follow("Continue lesson 1");
     await shows("Right.");
-    await page.goto(`${server.url}/lab/lesson-${FIRST.name}#screen=recap`);
+    await page.goto(`${server.url}/lab/lesson-${FIRST.name}#screen=${screensOf(FIRST).length}`);
+    await lab.press("Show me the answer");
+    await lab.press("Next");
     await shows(FIRST.recap[0]!);
     await follow("Lessons");
     await page.getByRole("link", { name: "Start lesson 2" }).waitFor();
@@ -205,7 +244,45 @@ describe("progress", () => {
     await expect.poll(() => page.evaluate(() => localStorage.length)).toBe(0);
   });
 
-  it("is neither shown nor changed by a link that covers the answers", async () => {
+  it("is not moved by a look at an exercise or at the recap", async () => {
+    await open(QUESTION_PATH);
+    await picture().waitFor();
+    await page.goto(`${server.url}/lab/lesson-${FIRST.name}#exercise=${FIRST.exercises[0]!.name}`);
+    await shows(FIRST.exercises[0]!.task);
+    await lab.press("Back");
+    await shows(FIRST.recap[0]!);
+    await follow("Lessons");
+    expect(await page.locator("#lessons").locator("../../a").getAttribute("href")).toBe(QUESTION_PATH);
+  });
+
+  it("is saved by a link that covers the answers", async () => {
+    await open(`/lab/lesson-commit#screen=${screensOf(COMMIT).length}&answers=covered`);
+    await picture().waitFor();
+    if (screensOf(COMMIT).at(-1)!.question) await lab.press("Show me the answer");
+    await lab.press("Next");
+    await shows(COMMIT.recap[0]!);
+    await page.goto(`${server.url}${EXERCISE_PATH}&answers=covered`);
+    await attempt(LOSE_A_WRITE, LOSE_A_WRITE.solution);
+    await page.getByText("✔ solved").waitFor();
+    await page.goto(`${server.url}/lab`);
+    await shows(FIRST.summary);
+    const list = await page.locator("main").textContent();
+    expect(list).toContain(`Solved: ${LOSE_A_WRITE.title}`);
+    expect(list).toContain("finished");
+  });
+
+  it("offers no lesson to start when all are finished", async () => {
+    await open("/lab");
+    for (const { name } of LESSONS) {
+      const progress = JSON.stringify({ read: true, answers: {}, solved: [] });
+      await page.evaluate(([key, value]) => localStorage.setItem(key!, value!), [`raftly.lesson.${name}`, progress]);
+    }
+    await page.reload();
+    await shows(FIRST.summary);
+    expect(await page.getByRole("link", { name: /^Start lesson/ }).count()).toBe(0);
+  });
+
+  it("keeps its answers, which a link can cover", async () => {
     await open(QUESTION_PATH);
     await answer();
     await lab.press("Share");
@@ -235,6 +312,12 @@ describe("progress", () => {
     await answer();
     await shows("Right.");
   });
+});
+
+it("the number of the recap leads to the recap", async () => {
+  await open(`/lab/lesson-${FIRST.name}#screen=${screensOf(FIRST).length + 1}`);
+  await shows(FIRST.title);
+  expect(await page.locator("main").textContent()).toContain("What you have learned");
 });
 
 it("links lead to the notes and to the incidents, and a wrong link leads to the list of lessons", async () => {

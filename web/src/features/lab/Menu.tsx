@@ -1,18 +1,32 @@
-import { useId, type ReactNode } from "react";
+import { useId, useState, type ReactNode } from "react";
 import { Button } from "@/components/Button";
 
-// A button that opens a panel in the upper right corner of the window.
+// A button that opens a panel below itself, at the right edge of the window. The panel takes the focus.
 export function Menu({ title, children }: { title: string; children: ReactNode }) {
   const id = useId();
+  const [top, setTop] = useState(0);
   // React 18 does not know the popover attributes. It passes them to the DOM only if they are written in lower case.
-  const [opener, panel] = [{ popovertarget: id }, { id, popover: "auto" }];
+  const [toggle, panel] = [{ popovertarget: id }, { id, popover: "auto" }];
   return (
     <>
-      <Button {...opener}>{title}</Button>
+      <Button {...toggle} onClick={({ currentTarget }) => setTop(currentTarget.getBoundingClientRect().bottom)}>
+        {title}
+      </Button>
       <div
         {...panel}
-        className="inset-auto top-12 right-2 max-h-[calc(100dvh-4rem)] w-[min(24rem,100vw-1rem)] rounded-lg border border-line bg-panel p-3 text-ink shadow-lg"
+        ref={(element) => element?.setAttribute("autofocus", "")}
+        tabIndex={0}
+        role="dialog"
+        aria-label={title}
+        style={{ top, maxHeight: `calc(100dvh - ${top}px - 1rem)` }}
+        className="inset-auto right-2 mt-1.5 w-[min(24rem,100vw-1rem)] rounded-lg border border-line bg-panel p-3 pt-0 text-ink shadow-lg -outline-offset-2"
       >
+        <div className="sticky top-0 flex items-center justify-between bg-panel py-2 font-semibold">
+          {title}
+          <Button small {...toggle}>
+            Close
+          </Button>
+        </div>
         {children}
       </div>
     </>

@@ -16,7 +16,7 @@ export const DESTINATIONS = [...PAGES.slice(0, 1), INCIDENTS, ...PAGES.slice(1)]
 
 function Links({ current }: { current: string }) {
   return (
-    <nav aria-label="Pages of the lab" className="flex max-wide:order-last max-wide:w-full wide:ml-4">
+    <nav aria-label="Pages of the lab" className="flex stacked:order-last stacked:w-full wide:ml-4">
       {DESTINATIONS.map(({ name, title }) => (
         <a
           key={name}

@@ -1,12 +1,12 @@
 import { useLayoutEffect } from "react";
 
-// Calls `actions[key]` when the user presses that key. Leaves keys alone that a form field or the browser needs.
+// Calls `actions[key]` when the user presses that key. Leaves keys alone that a form field, a menu or the browser needs.
 export function useKeys(actions: Record<string, () => void>): void {
   useLayoutEffect(() => {
     const onKey = (event: KeyboardEvent) => {
       const action = actions[event.key];
-      const inField = event.target instanceof Element && event.target.matches("input, select, textarea");
-      if (!action || inField || event.altKey || event.metaKey) return;
+      const isTaken = event.target instanceof Element && event.target.closest("input, select, textarea, [popover]");
+      if (!action || isTaken || event.altKey || event.metaKey) return;
       event.preventDefault();
       action();
     };

@@ -20,7 +20,7 @@ interface Item {
 }
 
 const resumePlace = ({ lesson, progress }: Item) =>
-  progress.read ? undefined : placesOf(lesson).find((place) => place === progress.place);
+  progress.read ? undefined : placesOf(lesson).find((place) => place === progress.place && place.startsWith("screen="));
 
 function LessonCard(item: Item) {
   const { lesson, number, progress } = item;
@@ -76,13 +76,13 @@ export function LessonList({ lessons, otherPages, problem }: PageProps & { lesso
     for (const { name } of lessons) saveProgress(name, NO_PROGRESS);
     setItems(load);
   };
-  const next = items.find(({ progress }) => !progress.read) ?? items[0]!;
+  const next = items.find(({ progress }) => !progress.read);
   return (
     <div className="mx-auto flex max-w-[68rem] flex-col gap-8 px-4 pt-3 pb-12 text-[0.9375rem] leading-normal wide:px-8 wide:pt-8">
       {problem && <Problem>{problem}</Problem>}
       <LostWrite
         next={
-          <a href={linkTo(next.lesson, resumePlace(next))} className={PRIMARY}>
+          <a href={linkTo(next?.lesson ?? lessons[0]!, next && resumePlace(next))} className={PRIMARY}>
             Next: learn how Raft works
           </a>
         }
@@ -96,9 +96,13 @@ export function LessonList({ lessons, otherPages, problem }: PageProps & { lesso
             </h2>
             <p>Watch it, predict what happens next, and then try to break it. You need no prior knowledge.</p>
           </div>
-          <a href={linkTo(next.lesson, resumePlace(next))} className={PRIMARY}>
-            {resumePlace(next) ? "Continue" : "Start"} lesson {next.number}
-          </a>
+          {next ? (
+            <a href={linkTo(next.lesson, resumePlace(next))} className={PRIMARY}>
+              {resumePlace(next) ? "Continue" : "Start"} lesson {next.number}
+            </a>
+          ) : (
+            <p className="font-semibold text-leader">You have finished all lessons.</p>
+          )}
         </div>
         <ol className="grid gap-3 wide:grid-cols-2">
           {items.map((item) => (

@@ -1,11 +1,10 @@
 // The top of the front page: the visitor loses a confirmed write, and then replays the same fault with Raft's rule.
-import { useState, type ReactNode } from "react";
+import { useRef, useState, type ReactNode } from "react";
 import type { LabDocument, RunName } from "@/api/lab";
-import { PRIMARY } from "@/features/lab/lessons/Stage";
+import { NoPicture, PRIMARY } from "@/features/lab/lessons/Stage";
 import { Player } from "@/features/lab/player/Player";
 import { RunSwitch } from "@/features/lab/RunSwitch";
 import { Outcome } from "@/features/lab/story/Outcome";
-import { TaskStatus } from "@/features/lab/tasks/TaskStatus";
 import { useStory } from "@/features/lab/tasks/useStory";
 
 // The cable is cut while the copies of the write are in flight.
@@ -57,18 +56,27 @@ const RULE = { name: "quorum_commit", words: "Raft’s rule “no OK without a m
 
 // `next` is the link that follows the good ending.
 export function LostWrite({ next }: { next: ReactNode }) {
-  const { story, task } = useStory(LOST_WRITE, "front page");
+  const { story, task, rerun } = useStory(LOST_WRITE, "front page");
   const [run, setRun] = useState<RunName>("off");
   const [phase, setPhase] = useState<"intact" | "cut" | "ended">("intact");
   const indexOf = (key: string) => story![run]!.steps.findIndex((step) => step.key === key);
+  const [picture, outcome] = [useRef<HTMLDivElement>(null), useRef<HTMLDivElement>(null)];
+  const showPicture = () => picture.current!.scrollIntoView({ block: "nearest" });
   const replay = (next: RunName) => {
     setRun(next);
     if (phase === "ended") setPhase("cut");
+    showPicture();
+  };
+  const cut = () => {
+    setPhase("cut");
+    // The outcome will replace the button that has the focus.
+    outcome.current!.focus({ preventScroll: true });
+    showPicture();
   };
   return (
     <section
       aria-label="A lost write"
-      className="grid gap-x-12 gap-y-2 wide:grid-cols-[2fr_3fr] wide:grid-rows-[minmax(14rem,auto)_1fr] wide:gap-y-5"
+      className="grid gap-x-12 gap-y-2 wide:grid-cols-[2fr_3fr] wide:grid-rows-[minmax(14rem,auto)_1fr] wide:gap-y-5 low:grid-cols-[2fr_3fr] low:gap-x-4"
     >
       <div className="self-end">
         <h1 className="text-xl leading-tight font-bold tracking-tight wide:text-4xl">
@@ -79,8 +87,11 @@ export function LostWrite({ next }: { next: ReactNode }) {
           implements it in C++, and that real code runs here in your browser.
         </p>
       </div>
-      <div className="min-h-[24rem] min-w-0 wide:row-span-2 wide:min-h-[28rem]">
-        <TaskStatus task={task} failure="The lab cannot start" />
+      <div
+        ref={picture}
+        className="flex min-h-[24rem] min-w-0 flex-col wide:row-span-2 wide:min-h-[28rem] low:row-span-2 low:h-[calc(100dvh-3.25rem)] low:min-h-0 low:[&_ul]:hidden"
+      >
+        {!story && <NoPicture task={task} onRetry={rerun} />}
         {story && (
           <Player
             story={story}
@@ -97,11 +108,11 @@ export function LostWrite({ next }: { next: ReactNode }) {
         )}
       </div>
       <div className="flex flex-col gap-2 wide:gap-4">
-        <div aria-live="polite" className="grid min-h-12 items-center">
+        <div ref={outcome} tabIndex={-1} aria-live="polite" className="grid min-h-12 items-center outline-none">
           {phase === "ended" ? (
             <Outcome outcome={{ text: OUTCOMES[run], bad: run === "off" }} />
           ) : (
-            <button type="button" className={PRIMARY} aria-disabled={phase === "cut"} onClick={() => setPhase("cut")}>
+            <button type="button" className={PRIMARY} aria-disabled={phase === "cut"} onClick={cut}>
               Cut the leader’s cable
             </button>
           )}

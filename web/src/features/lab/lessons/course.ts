@@ -55,6 +55,7 @@ export function vocabularyOf(lessons: Lesson[], lesson: Lesson, screens = screen
     disks: knownHere.has("disks"),
     tickets: knownHere.has("tickets"),
     reads: compares("read_confirmation"),
+    sums: true,
     explained: known.has("protections") ? PLAIN_NAMES : {},
     noops: compares("current_term_commit") ? "all" : "conflicting",
   };
@@ -78,3 +79,7 @@ export function detailsAfter(steps: Step[], knows: Vocabulary): Details {
   const isExplained = knows.noops === "all" || steps.some(({ kind }) => kind === "truncate");
   return isExplained ? knows : { ...knows, noops: "none" };
 }
+
+// Until the last question about a run is answered, a sum in the picture would give away what the shop will hear.
+export const showsSums = ({ screen, part, index }: LessonScreen, open: boolean): boolean =>
+  !part.screens!.slice(open ? index : index + 1).some(({ run, question }) => question && run === screen.run);

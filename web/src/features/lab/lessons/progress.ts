@@ -2,9 +2,9 @@
 import { useState } from "react";
 
 export interface Progress {
-  // The screen or exercise that the learner has opened last.
+  // The screen that the learner has opened last.
   place?: string;
-  // Whether the learner has reached the recap.
+  // Whether the learner has gone on from the last screen to the recap.
   read: boolean;
   // The index of the learner's choice for each question.
   answers: Record<string, number>;
@@ -42,12 +42,10 @@ export function saveProgress(lesson: string, progress: Progress): void {
 
 export type UpdateProgress = (change: (progress: Progress) => Partial<Progress>) => void;
 
-// If `covered` is true, the progress starts empty, and the stored progress is neither read nor changed.
-export function useProgress(lesson: string, covered: boolean): [Progress, UpdateProgress] {
-  const [progress, setProgress] = useState(() => (covered ? NO_PROGRESS : loadProgress(lesson)));
+export function useProgress(lesson: string): [Progress, UpdateProgress] {
+  const [progress, setProgress] = useState(() => loadProgress(lesson));
   const update: UpdateProgress = (change) => {
     setProgress((old) => ({ ...old, ...change(old) }));
-    if (covered) return;
     // Another tab may have stored progress in the meantime, so the change is applied to the stored value.
     const stored = loadProgress(lesson);
     saveProgress(lesson, { ...stored, ...change(stored) });

@@ -20,29 +20,30 @@ const ICONS = {
   "the client": ["M4 16l-2.5 4.5h21L20 16", "M4 4h16v12H4z"],
 };
 
-const BUBBLE = "appears line-clamp-3 rounded-[0.9em] border-2 px-[0.6em] py-[0.25em] leading-tight wrap-anywhere";
+const BUBBLE =
+  "appears line-clamp-3 rounded-[0.9em] border-2 px-[0.6em] py-[0.25em] dense:py-0 leading-tight wrap-anywhere";
 
 export const Client = memo(function Client({ client }: { client: NonNullable<Scene["client"]> }) {
   const { name, exchange, receipts } = client;
   const isAnswered = exchange?.outcome === "answered" || exchange?.outcome === "wrong";
   return (
     <>
-      <p className="h-[1.6em] truncate text-center text-[0.85em] text-muted first-letter:uppercase">
+      <p className="h-[1.6em] dense:h-[1.3em] truncate text-center small-85 text-muted first-letter:uppercase">
         {receipts.length > 0 && `${name} has an OK for ${receipts.length > MAX_RECEIPTS ? "…, " : ""}`}
         <b className="font-semibold text-ink">{receipts.slice(-MAX_RECEIPTS).join(", ")}</b>
       </p>
-      <div className="grid h-[3.9em] grid-cols-[1fr_auto_1fr] content-center items-center gap-[0.6em]">
+      <div className="grid h-[3.9em] dense:h-[2.9em] grid-cols-[1fr_auto_1fr] content-center items-center gap-[0.6em]">
         {exchange && (
           <p key={exchange.request} className={classNames(BUBBLE, "justify-self-end rounded-br-none border-ink")}>
             {exchange.request}
-            {exchange.ticket && <b className="block text-[0.85em] text-delayed">{exchange.ticket}</b>}
+            {exchange.ticket && <b className="block small-85 text-delayed">{exchange.ticket}</b>}
           </p>
         )}
         <div className="col-start-2 flex flex-col items-center font-semibold">
           <svg
             aria-hidden="true"
             viewBox="0 0 24 22"
-            className="w-[2.6em] fill-none stroke-ink"
+            className="w-[2.6em] dense:w-[1.7em] fill-none stroke-ink"
             strokeWidth={1.4}
             strokeLinejoin="round"
           >

@@ -23,7 +23,7 @@ export function MessageMark({ text, tone, lost }: Mark & { lost?: boolean }) {
   return (
     <span
       className={classNames(
-        "block max-w-[9em] min-w-[1.7em] truncate rounded-full border-[0.12em] text-center text-[0.8em] leading-[1.46em] font-semibold",
+        "block max-w-[9em] min-w-[1.7em] truncate rounded-full border-[0.12em] text-center small-80 leading-[1.46em] font-semibold",
         text.length > 1 && "px-[0.5em]",
         lost ? "border-dashed border-down bg-panel text-down line-through" : TONES[tone],
       )}

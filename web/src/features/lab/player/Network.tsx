@@ -40,7 +40,7 @@ function Disc({ node: { id, status, term } }: { node: SceneNode }) {
           {id}
         </text>
         {term !== undefined && (
-          <text y={baseline + 14} fontSize={12.5} fontWeight={500}>
+          <text y={baseline + 14} fontSize={15.3} letterSpacing={-0.7} fontWeight={500}>
             term {term}
           </text>
         )}
@@ -109,7 +109,12 @@ const Links = memo(function Links({ scene, geometry }: { scene: Scene; geometry:
 export function Network({ scene, geometry, t }: { scene: Scene; geometry: Geometry; t: number }) {
   const { width, height, radius, centres } = geometry;
   return (
-    <svg aria-hidden="true" viewBox={`0 0 ${width} ${height}`} className="block w-full overflow-visible">
+    <svg
+      aria-hidden="true"
+      viewBox={`0 0 ${width} ${height}`}
+      className="block w-full overflow-visible"
+      style={{ height: `${height}em` }}
+    >
       <Links scene={scene} geometry={geometry} />
       {scene.nodes.map(
         (node, index) =>

@@ -7,7 +7,7 @@ import type { Scene, SceneNode } from "@/features/lab/player/scene";
 
 const LOOKS: Record<Entry["state"], [style: string, mark?: string]> = {
   stored: ["border-follower bg-follower/10"],
-  summary: ["border-line bg-panel text-[0.8em] text-muted"],
+  summary: ["border-line bg-panel small-80 text-muted"],
   uncommitted: ["border-dashed border-candidate bg-degraded-tint"],
   committed: ["border-leader bg-healthy-tint", "✔"],
   unsafe: ["border-down bg-degraded-tint", "!"],
@@ -16,18 +16,18 @@ const LOOKS: Record<Entry["state"], [style: string, mark?: string]> = {
   lost: ["border-dashed border-down bg-critical-tint text-down"],
 };
 
-const PILL = "rounded-[0.8em] px-[0.55em] py-[0.15em] font-semibold";
+const PILL = "rounded-[0.8em] px-[0.55em] py-[0.15em] font-semibold dense:px-[0.3em] dense:py-0 dense:font-medium";
 
 export function Status({ node: { status, title, tallies, notes } }: { node: SceneNode }) {
   return (
-    <div className="flex flex-col items-center gap-[0.15em] pb-[0.4em] text-center leading-tight">
+    <div className="flex flex-col items-center gap-[0.15em] pb-[0.4em] dense:pb-[0.2em] text-center leading-tight">
       <b className={classNames("font-semibold", status !== "absent" && STATUS_COLOR[status])}>{title}</b>
       {tallies.map(({ isEnough, text }) => (
         <span
           key={text}
           className={classNames(
             PILL,
-            "text-[0.85em]",
+            "small-85",
             isEnough ? "bg-leader text-panel" : "bg-degraded-tint text-candidate ring-1 ring-candidate ring-inset",
           )}
         >
@@ -38,7 +38,7 @@ export function Status({ node: { status, title, tallies, notes } }: { node: Scen
         <span
           key={text}
           className={classNames(
-            "appears text-[0.85em]",
+            "appears small-85",
             isHarm ? `${PILL} bg-down text-panel` : bad ? "text-down" : "text-ink",
           )}
         >
@@ -53,7 +53,7 @@ function Voters({ node }: { node: SceneNode }) {
   return node.voters.map(([title, ids]) => (
     <p
       key={title + ids}
-      className="appears mb-[0.4em] flex flex-wrap content-start justify-center gap-x-[0.12em] text-[0.8em]"
+      className="appears mb-[0.4em] dense:mb-[0.2em] dense:leading-[1.15] flex flex-wrap content-start justify-center gap-x-[0.12em] small-80"
     >
       <span className="w-full text-center text-muted">{title}</span>
       {ids.length === 0 && "unknown"}
@@ -72,14 +72,14 @@ function EntryBox({ entry: { text, state, notes, commitNote } }: { entry: Entry 
     <p
       data-entry={state}
       className={classNames(
-        "drops-in relative grid grow content-center rounded-[0.5em] border-2 px-[0.15em] py-[0.2em] leading-tight wrap-anywhere transition-colors duration-300",
+        "drops-in relative grid grow content-center rounded-[0.5em] border-2 px-[0.15em] py-[0.2em] leading-tight dense:p-0 dense:leading-[1.1] wrap-anywhere transition-colors duration-300",
         style,
       )}
     >
       {mark && (
         <span
           className={classNames(
-            "absolute -top-[0.6em] -right-[0.5em] grid size-[1.4em] place-items-center rounded-full text-[0.75em] font-bold text-panel",
+            "absolute -top-[0.6em] -right-[0.5em] grid size-[1.4em] dense:-top-[0.4em] dense:-right-[0.4em] dense:size-[1.1em] leading-none place-items-center rounded-full small-75 font-bold text-panel",
             state === "committed" ? "bg-leader" : "bg-down",
           )}
         >
@@ -88,16 +88,16 @@ function EntryBox({ entry: { text, state, notes, commitNote } }: { entry: Entry 
       )}
       <span
         className={classNames(
-          "line-clamp-3 text-[0.9em] font-semibold @max-[7em]:text-[0.8em]",
+          "line-clamp-3 small-90 font-semibold dense:font-medium ",
           state === "lost" && "line-through",
         )}
       >
         {text}
       </span>
       {/* In a narrow column, only the box's look says whether the entry is committed. */}
-      <span className="flex flex-wrap justify-center gap-x-[0.6em] text-[0.75em]">
+      <span className="flex flex-wrap justify-center gap-x-[0.6em] small-75">
         {notes.map((note) => (
-          <span key={note} className={note === commitNote ? "@max-[7em]:hidden" : ""}>
+          <span key={note} className={note === commitNote ? "@max-[6rem]:hidden" : ""}>
             {note}
           </span>
         ))}
@@ -106,7 +106,8 @@ function EntryBox({ entry: { text, state, notes, commitNote } }: { entry: Entry 
   );
 }
 
-const SHELF = "flex flex-col gap-[0.35em] rounded-[0.7em] border p-[0.3em] text-center";
+const SHELF =
+  "flex flex-col gap-[0.35em] rounded-[0.7em] border p-[0.3em] text-center dense:gap-[0.2em] dense:p-[0.1em]";
 
 // Divides the memory or the disk of a node into rows. A deleted entry shares a row with the entry that has taken its
 // place, so that the following entries stay in line with their copies on other nodes.
@@ -141,12 +142,18 @@ function Log({ node, scene: { nodes, hasDisks } }: { node: SceneNode; scene: Sce
       <Row key={row.at(-1)!.key} entries={row} neighbours={others.map((rows) => rows[at] ?? [])} />
     ));
   };
-  const label = (text: string) => <p className="text-[0.75em] leading-none text-muted">{text}</p>;
+  const label = (text: string) => <p className="small-75 leading-none text-muted">{text}</p>;
   if (status === "absent") return <div />;
   return (
     <div className="@container mx-auto flex w-full max-w-[13em] flex-col gap-[0.3em]">
       {hasDisks && (
-        <div className={classNames(SHELF, "min-h-[4.9em] border-dashed border-muted", hasNoPower && "bg-line/60")}>
+        <div
+          className={classNames(
+            SHELF,
+            "min-h-[4.9em] dense:min-h-[4.1em] border-dashed border-muted",
+            hasNoPower && "bg-line/60",
+          )}
+        >
           {label("memory")}
           {boxes(true)}
         </div>
@@ -178,7 +185,10 @@ export const Columns = memo(function Columns({ scene, room = [] }: { scene: Scen
   const voters = (node: SceneNode) => <Voters node={node} />;
   const log = (node: SceneNode) => node.entries && <Log node={node} scene={scene} />;
   return (
-    <div className="grid gap-x-[0.35em]" style={{ gridTemplateColumns: `repeat(${scene.nodes.length}, 1fr)` }}>
+    <div
+      className="grid gap-x-[0.35em] dense:gap-x-[0.15em]"
+      style={{ gridTemplateColumns: `repeat(${scene.nodes.length}, 1fr)` }}
+    >
       {row((node) => node.title.length + sizeOf([...node.tallies, ...node.notes]), status)}
       {row((node) => node.voters.length, voters)}
       {row((node) => sizeOf(node.entries), log)}

@@ -106,7 +106,7 @@ function RunPlayer({ story, played, caption = ({ text }) => text, asks, ...props
   // An invisible copy of the longest caption reserves the room for all others.
   const [longest] = caption ? steps.map(caption).sort((a, b) => b.length - a.length) : [];
   return (
-    <div data-player={playing ? "playing" : "paused"} className="flex flex-col gap-2">
+    <div data-player={playing ? "playing" : "paused"} className="flex min-h-0 flex-col gap-2 low:gap-1">
       <Badges
         off={trace.experiment.off}
         compare={story.document.compare}
@@ -141,7 +141,7 @@ function RunPlayer({ story, played, caption = ({ text }) => text, asks, ...props
           aria-live="polite"
           data-longest={`Step 00: ${longest}`}
           className={classNames(
-            "mx-auto grid w-full max-w-2xl text-center text-sm before:invisible before:font-semibold before:content-[attr(data-longest)] before:[grid-area:1/1] wide:text-base",
+            "mx-auto grid w-full max-w-2xl text-center text-sm before:invisible before:font-semibold before:content-[attr(data-longest)] before:[grid-area:1/1] wide:text-base low:text-xs",
             props.captionFirst && "order-first",
           )}
         >

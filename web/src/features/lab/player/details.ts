@@ -19,6 +19,8 @@ export interface Details {
   tickets: boolean;
   // Whether a leader counts the replies that confirm a read.
   reads: boolean;
+  // Whether a node shows the result of the additions in its log.
+  sums: boolean;
   // If set, a protection in which the runs do not differ gets a badge only if it is listed here, with plain words.
   explained?: Record<string, string>;
   // A "conflicting" no-op is one that makes some node delete a write.
@@ -38,6 +40,7 @@ export const RAFT_DETAILS: Details = {
   disks: false,
   tickets: false,
   reads: true,
+  sums: true,
   noops: "conflicting",
 };
 

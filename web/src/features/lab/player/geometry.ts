@@ -21,14 +21,15 @@ export const FEW_NODES = 3;
 // How far the control point of a link lies above the row, by the distance between the link's nodes.
 const LIFTS = { few: [0, 0, 7.4], many: [0, 5.5, 9, 11.5] };
 
-export function geometryOf({ nodes, client }: Scene, width: number): Geometry {
+export function geometryOf({ nodes, client }: Scene, width: number, isDense = false): Geometry {
   const isRing = !nodes[0]?.entries && !client;
   const column = width / nodes.length;
-  const radius = isRing ? 2.4 : Math.min(2.1, column * 0.27);
+  const radius = isRing ? 2.4 : Math.min(2.1, column * 0.36);
   const ring = width / 2 - 5;
   const angles = nodes.map((_, index) => (2 * Math.PI * index) / nodes.length);
   const depth = ring * (1 - Math.min(...angles.map(Math.cos)));
-  const row = nodes.length > FEW_NODES ? 7.4 : 6.2;
+  const flatness = isDense ? 0.76 : 1;
+  const row = flatness * (nodes.length > FEW_NODES ? 7.4 : 6.2);
   const centres = angles.map(
     (angle, index): Point =>
       isRing ? [width / 2 + ring * Math.sin(angle), 5.6 + ring * (1 - Math.cos(angle))] : [(index + 0.5) * column, row],
@@ -46,7 +47,7 @@ export function geometryOf({ nodes, client }: Scene, width: number): Geometry {
     }
     const [a, b] = [centres[i]!, centres[j]!];
     const lift = isRing ? 0 : (LIFTS[nodes.length > FEW_NODES ? "many" : "few"][Math.abs(i - j)] ?? 13.5);
-    return [a, [(a[0] + b[0]) / 2, (a[1] + b[1]) / 2 - lift], b];
+    return [a, [(a[0] + b[0]) / 2, (a[1] + b[1]) / 2 - flatness * lift], b];
   };
   return { width, height: isRing ? depth + 11.2 : row + radius + 0.6, radius, isRing, centres, curveOf };
 }

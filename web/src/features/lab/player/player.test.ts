@@ -19,6 +19,7 @@ import { sceneOf, type Scene } from "@/features/lab/player/scene";
 import { concludingStep, decidingStep } from "@/features/lab/story/rows";
 
 vi.mock("@/components/useSize", () => ({ useSize: () => [null, { width: 600 }] }));
+vi.mock("@/features/lab/useFittingFont", () => ({ useFittingFont: () => 16 }));
 vi.setConfig({ testTimeout: 60_000 });
 
 const engine = await compileEngine(readFileSync(new URL("../../../../../lab/engine/lab.wasm.gz", import.meta.url)));

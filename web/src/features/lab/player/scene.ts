@@ -140,7 +140,9 @@ function notesOf(moment: Moment, node: ReplayedNode): Note[] {
     ...troublesOf(moment, node),
     ...faults.map((text) => ({ text, bad: true })),
     ...latest.values(),
-    ...(step && node.up ? sums.slice(-1).map(([key, value]) => ({ text: `${key} is ${value}` })) : []),
+    ...(step && node.up && moment.details.sums
+      ? sums.slice(-1).map(([key, value]) => ({ text: `${key} is ${value}` }))
+      : []),
   ];
 }
 

@@ -33,7 +33,7 @@ export function EntryBox({ box, x, width }: { box: BoxLook; x: number; width: nu
         strokeWidth={focus ? 1.5 : 1}
         strokeDasharray={state === "uncommitted" ? "4 2.5" : state === "unsynced" ? "1.5 2.5" : undefined}
       />
-      <text x={x + 5} y={13.5} fontSize={9} opacity={0.75}>
+      <text x={x + 5} y={13.5} fontSize={10} opacity={0.75}>
         {term !== undefined && `t${term}`}
       </text>
       <text

@@ -3,21 +3,31 @@ import { memo } from "react";
 import type { Step } from "@/api/story";
 import { describeNodes, isRunning } from "@/features/lab/story/describeNodes";
 import { EntryBox } from "@/features/lab/story/EntryBox";
-import { BOX_HEIGHT, HEADER_HEIGHT, layoutLogs, ROW_HEIGHT, type LogsLayout } from "@/features/lab/story/layoutLogs";
+import { BOX_HEIGHT, layoutLogs, type LogsLayout } from "@/features/lab/story/layoutLogs";
 
-function LogRow({ row: { node, notes, boxes, ellipses }, width }: { row: LogsLayout["rows"][number]; width: number }) {
+function LogRow({
+  row: { node, notes, boxes, ellipses, lastLine },
+  width,
+}: {
+  row: LogsLayout["rows"][number];
+  width: number;
+}) {
   const leads = node.role === "leader";
   const troubled = node.faults.length > 0 || !isRunning(node);
   const trouble = isRunning(node) ? "var(--delayed)" : "var(--muted)";
   return (
     <>
-      {troubled && <rect y={-2} width={width} height={BOX_HEIGHT + 4} rx={5} fill={trouble} fillOpacity={0.11} />}
+      {troubled && (
+        <rect y={-2} width={width} height={lastLine + BOX_HEIGHT + 4} rx={5} fill={trouble} fillOpacity={0.11} />
+      )}
       <text x={5} y={14} fontSize={12} fontWeight={leads ? 700 : 400} fill={leads ? "var(--leader)" : "var(--muted)"}>
         {leads ? `${node.id} ★` : node.id}
       </text>
       <g opacity={isRunning(node) ? 1 : 0.6}>
         {boxes.map((box) => (
-          <EntryBox key={box.x} box={box} x={box.x} width={box.width} />
+          <g key={`${box.x} ${box.y}`} transform={`translate(0 ${box.y})`}>
+            <EntryBox box={box} x={box.x} width={box.width} />
+          </g>
         ))}
       </g>
       {ellipses.map((x) => (
@@ -25,7 +35,12 @@ function LogRow({ row: { node, notes, boxes, ellipses }, width }: { row: LogsLay
           …
         </text>
       ))}
-      <text x={width - 6} y={14} textAnchor="end" fill={troubled ? trouble : leads ? "var(--leader)" : "var(--muted)"}>
+      <text
+        x={width - 6}
+        y={lastLine + 14}
+        textAnchor="end"
+        fill={troubled ? trouble : leads ? "var(--leader)" : "var(--muted)"}
+      >
         {notes}
       </text>
     </>
@@ -52,12 +67,12 @@ export const Logs = memo(function Logs({ step, width, zoom = 1 }: LogsProps) {
       fontSize={11}
     >
       {layout.columns.map(({ index, x, width }) => (
-        <text key={index} x={x + width / 2} y={8} fontSize={9} textAnchor="middle" fill="var(--muted)">
+        <text key={index} x={x + width / 2} y={9} fontSize={10} textAnchor="middle" fill="var(--muted)">
           #{index}
         </text>
       ))}
-      {layout.rows.map((row, position) => (
-        <g key={row.node.id} transform={`translate(0 ${HEADER_HEIGHT + position * ROW_HEIGHT + 1})`}>
+      {layout.rows.map((row) => (
+        <g key={row.node.id} transform={`translate(0 ${row.y + 1})`}>
           <LogRow row={row} width={layout.width} />
         </g>
       ))}

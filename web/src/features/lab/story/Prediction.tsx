@@ -1,5 +1,5 @@
 // Asks the reader to predict a step. After the reader's choice, shows the right answer and feedback on that choice.
-import { useId } from "react";
+import { useId, useRef } from "react";
 import type { Question } from "@/api/lab";
 import { classNames } from "@/components/classNames";
 import { RichText } from "@/features/lab/story/RichText";
@@ -30,6 +30,12 @@ function Feedback({ question: { choices, answer, feedback }, chosen }: { questio
 export function Prediction({ question, chosen, onChoose }: PredictionProps) {
   const id = useId();
   const open = chosen === undefined;
+  // "Show me the answer" disappears when it is pressed, so it passes the focus on.
+  const answer = useRef<HTMLButtonElement>(null);
+  const reveal = () => {
+    answer.current?.focus({ preventScroll: true });
+    onChoose(NO_GUESS);
+  };
   const lookOf = (index: number) => {
     if (open) return "border-line bg-panel hover:border-accent hover:bg-accent/6";
     if (index === question.answer) return "cursor-default! border-leader";
@@ -37,20 +43,20 @@ export function Prediction({ question, chosen, onChoose }: PredictionProps) {
   };
   return (
     <div role="group" aria-labelledby={id} className="flex flex-col gap-[0.6em]">
-      <p id={id} className="font-semibold">
+      <p id={id} className="font-semibold wrap-anywhere">
         <RichText text={question.text} />
       </p>
-      <div className="flex flex-col gap-[0.4em]">
+      <div className="flex flex-col gap-[0.4em] in-data-slide:flex-row in-data-slide:flex-wrap">
         {question.choices.map((choice, index) => (
           <button
             key={index}
+            ref={index === question.answer ? answer : undefined}
             type="button"
             aria-pressed={index === chosen}
             aria-disabled={!open}
             onClick={() => open && onChoose(index)}
             className={classNames(
-              "rounded-xl border-2 px-[0.9em] py-[0.4em] text-left",
-
+              "rounded-xl border-2 px-[0.9em] py-[0.4em] text-left wrap-anywhere in-data-slide:py-[0.2em]",
               lookOf(index),
             )}
           >
@@ -58,16 +64,16 @@ export function Prediction({ question, chosen, onChoose }: PredictionProps) {
             {choice}
           </button>
         ))}
+        {open && (
+          <button
+            type="button"
+            onClick={reveal}
+            className="self-start py-1 in-data-slide:py-[0.3em] small-85 text-muted underline"
+          >
+            Show me the answer
+          </button>
+        )}
       </div>
-      {open && (
-        <button
-          type="button"
-          onClick={() => onChoose(NO_GUESS)}
-          className="self-start py-1 text-[0.85em] text-muted underline"
-        >
-          Show me the answer
-        </button>
-      )}
       <div role="status">{!open && <Feedback question={question} chosen={chosen} />}</div>
     </div>
   );

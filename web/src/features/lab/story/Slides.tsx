@@ -1,14 +1,18 @@
 // Shows one step per slide, with the runs with and without the protection side by side. Text and logs grow with the
 // window, so that a slide fills a projector's screen and also fits into a small frame.
-import type { ReactNode } from "react";
+import { useLayoutEffect, type ReactNode } from "react";
 import type { Story } from "@/api/story";
 import { Button } from "@/components/Button";
 import { classNames } from "@/components/classNames";
-import { NO_GUESS } from "@/features/lab/story/Prediction";
+import { useSize } from "@/components/useSize";
+import { NO_GUESS, Prediction } from "@/features/lab/story/Prediction";
 import { isOpen, type Asked } from "@/features/lab/story/questions";
 import { runNamesOf, type RunTitles } from "@/features/lab/story/rows";
 import { SlideRun } from "@/features/lab/story/SlideRun";
+import { useFittingFont } from "@/features/lab/useFittingFont";
 import { useKeys } from "@/features/lab/useKeys";
+
+const MIN_FONT_PX = 11;
 
 interface SlidesProps {
   story: Story;
@@ -39,35 +43,53 @@ export function Slides({ story, title, titles, questions, row, onRow, children }
     End: () => onRow(last),
   });
 
+  // Long texts get a smaller font. If even that does not fit, the slide scrolls, and begins with its logs.
+  const [box, { width, height }] = useSize<HTMLElement>();
+  const subject = `${row} ${questions.filter(isOpen).length}`;
+  const largest = Math.max(MIN_FONT_PX, Math.min(0.017 * width, 0.031 * height));
+  const fontSize = useFittingFont(box, { largest, smallest: MIN_FONT_PX, subject });
+  useLayoutEffect(() => void (box.current!.scrollTop = 0), [box, subject]);
+
   return (
-    <main
-      data-story
-      className="flex h-dvh flex-col gap-[0.7em] overflow-y-auto bg-panel px-[1.2em] py-[0.7em] text-[length:max(11px,min(1.7vw,3.1vh))] leading-snug"
-    >
-      <h1 className="text-[1.25em] font-bold">{title}</h1>
-      <div
-        aria-live="polite"
-        className={classNames(
-          "grid flex-1 auto-rows-[auto_auto_1fr_auto] gap-x-[1.6em] gap-y-[0.5em]",
-          story.off && "min-[520px]:grid-cols-2",
+    <main ref={box} data-story data-slide style={{ fontSize }} className="h-dvh overflow-y-auto bg-panel leading-snug">
+      <div className="flex min-h-full flex-col gap-[0.5em] px-[0.8em] pt-[0.6em]">
+        <h1 className="text-[1.25em] font-bold [@media(height<22rem)]:sr-only">{title}</h1>
+        <div
+          aria-live="polite"
+          className={classNames(
+            "grid flex-1 auto-rows-[auto_auto_1fr_auto] gap-x-[1.2em] gap-y-[0.5em]",
+            story.off && "min-[520px]:grid-cols-2",
+          )}
+        >
+          {runNamesOf(story).map((run) => (
+            <SlideRun key={run} story={story} run={run} title={titles[run]} row={row} questions={questions} />
+          ))}
+        </div>
+        {questions.map(
+          (asked, index) =>
+            asked.row === row && (
+              <div key={index}>
+                {story.off && <p className="small-80 text-muted">{titles[asked.run]}</p>}
+                <Prediction {...asked} />
+              </div>
+            ),
         )}
-      >
-        {runNamesOf(story).map((run) => (
-          <SlideRun key={run} story={story} run={run} title={titles[run]} row={row} questions={questions} />
-        ))}
+        <nav
+          aria-label="Steps"
+          className="sticky bottom-0 bg-panel pb-[0.5em] flex flex-wrap items-center gap-2 text-[0.8125rem]"
+        >
+          <Button className="py-1!" aria-label="Previous step" aria-disabled={row === 0} onClick={previous}>
+            ←
+          </Button>
+          <Button className="py-1!" aria-label="Next step" aria-disabled={row === last && !open} onClick={next}>
+            →
+          </Button>
+          <span className="mr-auto text-muted tabular-nums">
+            Step {row + 1} of {last + 1}
+          </span>
+          {children}
+        </nav>
       </div>
-      <nav aria-label="Steps" className="flex flex-wrap items-center gap-2 text-[0.8125rem]">
-        <Button className="py-1!" aria-label="Previous step" aria-disabled={row === 0} onClick={previous}>
-          ←
-        </Button>
-        <Button className="py-1!" aria-label="Next step" aria-disabled={row === last && !open} onClick={next}>
-          →
-        </Button>
-        <span className="mr-auto text-muted tabular-nums">
-          Step {row + 1} of {last + 1}
-        </span>
-        {children}
-      </nav>
     </main>
   );
 }

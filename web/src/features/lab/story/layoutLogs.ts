@@ -24,6 +24,8 @@ export interface BoxLook {
 export interface Box extends BoxLook {
   index: number;
   x: number;
+  // Counts from the top of the row.
+  y: number;
   width: number;
 }
 
@@ -31,14 +33,15 @@ export interface LogsLayout {
   width: number;
   height: number;
   columns: { index: number; x: number; width: number }[];
-  // One row per node. `ellipses` holds the x coordinates of the "…" marks that stand for omitted entries.
-  rows: { node: StepNode; notes: string; boxes: Box[]; ellipses: number[] }[];
+  // One row per node. `ellipses` holds the x coordinates of the "…" marks that stand for omitted entries. The
+  // notes stand in the row's last line, at `lastLine` below its top.
+  rows: { node: StepNode; notes: string; boxes: Box[]; ellipses: number[]; y: number; lastLine: number }[];
 }
 
 export const shortened = (text: string): string =>
   text.length > MAX_CHARACTERS ? `${text.slice(0, MAX_CHARACTERS - 1)}…` : text;
 
-export const termWidth = (term: number | undefined): number => (term === undefined ? 0 : `t${term}`.length * 5.5 + 4);
+export const termWidth = (term: number | undefined): number => (term === undefined ? 0 : `t${term}`.length * 6 + 3);
 
 export const boxWidth = ({ text, term }: BoxLook): number =>
   Math.ceil(termWidth(term) + (text ? 10 + shortened(text).length * BOX_CHARACTER : 6));
@@ -53,7 +56,8 @@ export function boxesOf(node: StepNode): (BoxLook & { index: number })[] {
   ];
 }
 
-function arrange(step: Step, indexes: number[]): LogsLayout {
+// Deleted entries and notes that would pass `limit` go into a further line of their row.
+function arrange(step: Step, indexes: number[], limit = Infinity): LogsLayout {
   const nodes = presentNodes(step);
   const looks = nodes.map(boxesOf);
   let x = NAME_WIDTH;
@@ -65,30 +69,41 @@ function arrange(step: Step, indexes: number[]): LogsLayout {
     x += width + GAP;
     return { index, x: x - width - GAP, width };
   });
-  let width = 0;
+  let [width, height] = [0, HEADER_HEIGHT];
   const rows = nodes.map((node, row) => {
     const boxes: Box[] = [];
     const ellipses: number[] = [];
-    let [end, previous] = [NAME_WIDTH, 0];
+    let [end, previous, y] = [NAME_WIDTH, 0, 0];
+    const makeRoom = (needed: number) => {
+      width = Math.max(width, end);
+      if (end + needed > limit && end > NAME_WIDTH) [end, y] = [NAME_WIDTH, y + BOX_HEIGHT + 1];
+    };
     for (const look of looks[row]!) {
       const column = columns.find(({ index }) => index === look.index);
       if (!column) continue;
       if (look.index > previous + 1 && look.state !== "snapshot") ellipses.push((end + column.x - GAP) / 2);
       // If a new entry has replaced a deleted one in this column, the deleted entry is drawn at the end of the row.
-      const place = column.x >= end ? column : { x: end + 2 * GAP, width: boxWidth(look) };
-      boxes.push({ ...look, x: place.x, width: place.width });
+      const isInColumn = column.x >= end && y === 0;
+      if (!isInColumn) makeRoom(3 * GAP + boxWidth(look));
+      const place = isInColumn ? column : { x: end + 2 * GAP, width: boxWidth(look) };
+      boxes.push({ ...look, x: place.x, y, width: place.width });
       [end, previous] = [place.x + place.width + GAP, Math.max(previous, look.index)];
     }
-    if (previous < node.last) ellipses.push((end += ELLIPSIS_WIDTH) - ELLIPSIS_WIDTH / 2);
+    if (previous < node.last && y === 0) ellipses.push((end += ELLIPSIS_WIDTH) - ELLIPSIS_WIDTH / 2);
     const notes = notesOf(node, step);
-    width = Math.max(width, end + (notes ? notes.length * NOTE_CHARACTER + 10 : 0));
-    return { node, notes, boxes, ellipses };
+    const notesWidth = notes ? notes.length * NOTE_CHARACTER + 6 : 0;
+    if (notes) makeRoom(notesWidth);
+    width = Math.max(width, end + notesWidth);
+    const top = height;
+    height += y + ROW_HEIGHT;
+    return { node, notes, boxes, ellipses, y: top, lastLine: y };
   });
-  return { width: Math.ceil(width), height: HEADER_HEIGHT + rows.length * ROW_HEIGHT, columns, rows };
+  return { width: Math.ceil(width), height, columns, rows };
 }
 
 // Omits columns, oldest first, until the picture fits into `width`. Columns in which a log ends are omitted last. The
-// highlighted entry, each node's first deleted entry and the last column always stay, so the result may be too wide.
+// highlighted entry, each node's first deleted entry and the last column always stay. Then rows wrap, and if even that
+// does not help, the result is too wide.
 export function layoutLogs(step: Step, width: number): LogsLayout {
   const nodes = presentNodes(step);
   const boxes = nodes.flatMap(boxesOf);
@@ -99,9 +114,9 @@ export function layoutLogs(step: Step, width: number): LogsLayout {
     ...boxes.filter(({ focus }) => focus).map(({ index }) => index),
   ];
   for (;;) {
-    const layout = arrange(step, indexes);
     const optional = indexes.filter((index) => !needed.includes(index));
     const omitted = optional.find((index) => nodes.every(({ last }) => last !== index)) ?? optional[0];
+    const layout = arrange(step, indexes, omitted === undefined ? width : Infinity);
     if (layout.width <= width || omitted === undefined) return { ...layout, width: Math.max(layout.width, width) };
     indexes = indexes.filter((index) => index !== omitted);
   }

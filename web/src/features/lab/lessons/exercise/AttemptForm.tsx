@@ -3,7 +3,7 @@ import { useId, useState, type FormEvent } from "react";
 import type { AllowedFaults, Exercise, Option } from "@/api/lessons";
 import { Button } from "@/components/Button";
 import { formatFault, newFault, parseFault, serverMenusOf, type Fault } from "@/features/lab/lessons/exercise/choices";
-import { PRIMARY } from "@/features/lab/lessons/Stage";
+import { DIMMED, PRIMARY } from "@/features/lab/lessons/Stage";
 
 interface ChoiceProps {
   label: string;
@@ -112,12 +112,24 @@ function Faults({
           onChange={(to) => onChange(faults.map((old, at) => (at === index ? to : old)))}
         />
       ))}
-      <div className="flex gap-2 text-sm empty:hidden">
-        {faults.length < allow.count && (
-          <Button onClick={() => onChange([...faults, newFault(allow)])}>Add another fault</Button>
-        )}
-        {faults.length > 1 && <Button onClick={() => onChange(faults.slice(0, -1))}>Remove the last fault</Button>}
-      </div>
+      {allow.count > 1 && (
+        <div className="flex flex-wrap gap-2 text-sm">
+          <Button
+            aria-disabled={faults.length === allow.count}
+            className={DIMMED}
+            onClick={() => faults.length < allow.count && onChange([...faults, newFault(allow)])}
+          >
+            Add another fault
+          </Button>
+          <Button
+            aria-disabled={faults.length === 1}
+            className={DIMMED}
+            onClick={() => faults.length > 1 && onChange(faults.slice(0, -1))}
+          >
+            Remove the last fault
+          </Button>
+        </div>
+      )}
     </>
   );
 }

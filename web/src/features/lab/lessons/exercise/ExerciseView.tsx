@@ -1,5 +1,5 @@
 // An exercise: the learner composes an attempt, the engine runs it, and the checkers grade it.
-import { useEffect, useRef, useState } from "react";
+import { useEffect, useLayoutEffect, useRef, useState } from "react";
 import { runDocument } from "@/api/engine";
 import { grade } from "@/api/engine/grade";
 import type { Exercise, Grade, Lesson } from "@/api/lessons";
@@ -9,12 +9,12 @@ import type { Vocabulary } from "@/features/lab/lessons/course";
 import { AttemptForm } from "@/features/lab/lessons/exercise/AttemptForm";
 import { Details, Hints } from "@/features/lab/lessons/exercise/Help";
 import { plainWords } from "@/features/lab/lessons/exercise/plainWords";
-import { Replay } from "@/features/lab/lessons/exercise/Replay";
-import { Stage } from "@/features/lab/lessons/Stage";
+import { Replay, StepList } from "@/features/lab/lessons/exercise/Replay";
+import { NoPicture, Stage } from "@/features/lab/lessons/Stage";
 import { withTimers } from "@/features/lab/player/details";
 import { Outcome } from "@/features/lab/story/Outcome";
 import { RichText } from "@/features/lab/story/RichText";
-import { TaskStatus } from "@/features/lab/tasks/TaskStatus";
+import { Problem } from "@/features/lab/tasks/TaskStatus";
 import { useTask } from "@/features/lab/tasks/useTask";
 
 const TITLES = {
@@ -39,7 +39,7 @@ function GradeBox({ exercise, result, knows }: { exercise: Exercise; result: Res
         solved ? "bg-healthy-tint" : "bg-degraded-tint",
       )}
     >
-      <p className="font-semibold">{kind === "solution" ? "The form above now shows the solution." : text}</p>
+      <p className="font-semibold">{kind === "solution" ? "The form now shows the solution." : text}</p>
       {solved && (
         <p>
           <RichText text={exercise.explanation} />
@@ -62,6 +62,7 @@ export function ExerciseView({ lesson, exercise, knows, solvedBefore, onSolved }
   const [result, setResult] = useState<Result>();
   const [protectionOn, setProtectionOn] = useState(false);
   const [solutionsShown, setSolutionsShown] = useState(0);
+  const [position, setPosition] = useState<number>();
   const run = (kind: Result["kind"], choices: string[]) =>
     task.start(
       "Simulating",
@@ -71,26 +72,45 @@ export function ExerciseView({ lesson, exercise, knows, solvedBefore, onSolved }
       },
       (next) => {
         setResult(next);
-        if (next.solved && kind === "attempt" && !protectionOn) onSolved();
+        setProtectionOn(false);
+        if (next.solved && kind === "attempt") onSolved();
       },
     );
   useEffect(() => run("start", []), []);
   const showSolution = () => {
     setSolutionsShown(solutionsShown + 1);
-    setProtectionOn(false);
     run("solution", exercise.solution);
   };
 
   const graded = task.state.status === "idle" && result?.kind !== "start" ? result : undefined;
   const status = useRef<HTMLDivElement>(null);
-  useEffect(() => void (graded && status.current?.scrollIntoView({ block: "nearest" })), [graded]);
+  const picture = useRef<HTMLDivElement>(null);
+  const showPicture = () => picture.current?.scrollIntoView({ block: "nearest" });
+  // On a phone, the grade follows the picture. If both do not fit, the picture matters more.
+  useLayoutEffect(() => {
+    if (!graded) return;
+    status.current!.scrollIntoView({ block: "nearest" });
+    showPicture();
+  }, [graded, protectionOn]);
 
   const runName = protectionOn ? "on" : (result?.run ?? "on");
   const shown = result?.story[runName];
-  const offersProtection = result?.run === "off" && (protectionOn || result.solved);
+  const offersProtection = result?.run === "off" && result.solved;
   const title = result ? TITLES[result.kind] + (protectionOn ? " (protection on)" : "") : "";
+  const replay = result && { story: result.story, runName, knows, position };
+  const select = (step: number) => {
+    setPosition(step);
+    showPicture();
+  };
+  const player = replay ? (
+    <div ref={picture} className="flex min-h-0 flex-col">
+      <Replay {...replay} title={title} onPosition={setPosition} />
+    </div>
+  ) : (
+    <NoPicture task={task} onRetry={() => run("start", [])} />
+  );
   return (
-    <Stage textFirst picture={result && <Replay title={title} story={result.story} runName={runName} knows={knows} />}>
+    <Stage hasForm subject={exercise} picture={player}>
       <h2 className="-mb-2 text-xl leading-snug font-bold">
         {exercise.title} {solvedBefore && <span className="text-sm whitespace-nowrap text-leader">✔ solved</span>}
       </h2>
@@ -103,8 +123,11 @@ export function ExerciseView({ lesson, exercise, knows, solvedBefore, onSolved }
         initial={solutionsShown > 0 ? exercise.solution : []}
         onRun={(choices) => run("attempt", choices)}
       />
-      <div ref={status} className="flex scroll-mb-4 flex-col gap-3 text-base leading-snug">
-        <TaskStatus task={task} failure="This cannot run" />
+      {result && task.state.status === "failed" && <Problem>{`This cannot run: ${task.state.error}`}</Problem>}
+      <div
+        ref={status}
+        className="flex scroll-mb-4 flex-col gap-3 text-base leading-snug stacked:order-first low:order-first"
+      >
         <div role="status">
           {graded && !protectionOn && <GradeBox exercise={exercise} result={graded} knows={knows} />}
           {graded && protectionOn && shown && (
@@ -128,6 +151,7 @@ export function ExerciseView({ lesson, exercise, knows, solvedBefore, onSolved }
         )}
       </div>
       <Hints hints={exercise.hints} onSolution={showSolution} />
+      {replay && <StepList {...replay} onPosition={select} />}
       <Details exercise={exercise} document={result?.document} />
     </Stage>
   );

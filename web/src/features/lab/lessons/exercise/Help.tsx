@@ -4,7 +4,7 @@ import type { LabDocument } from "@/api/lab";
 import type { Exercise } from "@/api/lessons";
 import { Button } from "@/components/Button";
 import { linkToExperiment } from "@/features/lab/address/paths";
-import { TextLink } from "@/features/lab/lessons/Stage";
+import { DIMMED, TextLink } from "@/features/lab/lessons/Stage";
 import { useProtections } from "@/features/lab/tasks/useProtections";
 import { RichText } from "@/features/lab/story/RichText";
 
@@ -20,9 +20,10 @@ export function Hints({ hints, onSolution }: { hints: string[]; onSolution: () =
         ))}
       </div>
       <div className="flex flex-wrap gap-2 text-sm">
-        {count < hints.length && (
-          <Button onClick={() => setCount(count + 1)}>{count === 0 ? "Give me a hint" : "Another hint"}</Button>
-        )}
+        {/* The button stays after the last hint, because it may have the focus. */}
+        <Button aria-disabled={count >= hints.length} className={DIMMED} onClick={() => setCount(count + 1)}>
+          {count >= hints.length ? "No more hints" : count === 0 ? "Give me a hint" : "Another hint"}
+        </Button>
         <Button onClick={onSolution}>Show the solution</Button>
       </div>
     </div>

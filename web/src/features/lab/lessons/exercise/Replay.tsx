@@ -1,7 +1,6 @@
-// Plays a run from its beginning, above a list of the run's steps. Selecting a step shows the picture after that step.
-import { useState } from "react";
+// Plays a run from its beginning, and lists the run's steps. Selecting a step shows the picture after that step.
 import type { RunName } from "@/api/lab";
-import type { Step, Story } from "@/api/story";
+import type { Story } from "@/api/story";
 import { classNames } from "@/components/classNames";
 import type { Vocabulary } from "@/features/lab/lessons/course";
 import { plainWords } from "@/features/lab/lessons/exercise/plainWords";
@@ -14,41 +13,46 @@ interface ReplayProps {
   story: Story;
   runName: RunName;
   knows: Vocabulary;
+  position: number | undefined;
+  onPosition: (position: number) => void;
 }
 
-export function Replay({ title, story, runName, knows }: ReplayProps) {
-  const [position, setPosition] = useState<number>();
+export function Replay({ title, story, runName, knows, position, onPosition }: ReplayProps) {
   const { protections } = useProtections();
-  const run = story[runName]!;
-  const textOf = ({ text }: Step) => plainWords(text, knows);
-  if (run.steps.length === 0) return null;
   return (
-    <section aria-label={title} className="flex flex-col gap-2 text-[0.9375rem] leading-snug">
-      <h3 className="text-base font-semibold">{title}</h3>
+    <section aria-label={title} className="flex min-h-0 flex-col gap-1 text-[0.9375rem] leading-snug">
+      <h2 className="text-center text-sm font-semibold wide:text-base">{title}</h2>
       <Player
         story={story}
         run={runName}
         autoplay
-        compact
         step={position}
-        onStep={setPosition}
-        caption={textOf}
+        onStep={onPosition}
+        caption={({ text }) => plainWords(text, knows)}
         details={knows}
         protections={protections}
       />
-      <h4 className="font-semibold">
+    </section>
+  );
+}
+
+export function StepList({ story, runName, knows, position, onPosition }: Omit<ReplayProps, "title">) {
+  const run = story[runName]!;
+  return (
+    <section aria-label="All steps" className="text-[0.9375rem] leading-snug">
+      <h3 className="font-semibold">
         All steps{" "}
         {run.steps.some(({ bad }) => bad) && (
           <span className="font-normal text-muted">(a red number: something goes wrong)</span>
         )}
-      </h4>
+      </h3>
       <ol>
         {run.steps.map((step, index) => (
           <li key={index}>
             <button
               type="button"
               aria-current={index === position && "step"}
-              onClick={() => setPosition(index)}
+              onClick={() => onPosition(index)}
               className={classNames(
                 "flex w-full gap-2.5 rounded-lg px-2 py-1.5 text-left",
                 index === position ? "bg-accent/6 ring-1 ring-accent/50" : "hover:bg-raised",
@@ -59,7 +63,7 @@ export function Replay({ title, story, runName, knows }: ReplayProps) {
               >
                 {index + 1}
               </span>
-              <StepText step={{ ...step, text: textOf(step) }} />
+              <StepText step={{ ...step, text: plainWords(step.text, knows) }} />
             </button>
           </li>
         ))}
