@@ -86,16 +86,20 @@ absl::StatusOr<Members> CheckChange(const Members& now, absl::StatusOr<Members> 
   };
   if (HasQuorum(future, counts)) return next;
 
+  // If the silent voters alone prevent the change, the error names only them: the others have had no time to reply.
+  const bool may_pass = HasQuorum(future, [&](const NodeId& node) { return answers(node).value_or(true); });
   std::vector<std::string> reasons;
   for (const NodeId& node : future.voters) {
-    if (!counts(node))
-      reasons.push_back(node + (answers(node).value_or(false) ? " lacks committed entries" : " does not respond"));
+    if (!answers(node).value_or(true)) {
+      reasons.push_back(node + " does not respond");
+    } else if (may_pass && !counts(node)) {
+      reasons.push_back(node + (answers(node).ok() ? " lacks committed entries" : " has not responded yet"));
+    }
   }
   absl::Status error = absl::OutOfRangeError(
       absl::StrCat("a majority of the future voters could not commit anything: ", absl::StrJoin(reasons, ", "),
                    "; bring these nodes up to date, or remove them first"));
-  if (HasQuorum(future, [&](const NodeId& node) { return answers(node).value_or(true); }))
-    error.SetPayload(kAwaitsVotersPayload, absl::Cord("1"));
+  if (may_pass) error.SetPayload(kAwaitsVotersPayload, absl::Cord("1"));
   return error;
 }
 

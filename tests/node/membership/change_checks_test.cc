@@ -1,5 +1,6 @@
 #include "raft/node/change_checks.h"
 
+#include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "raft/membership/admission.h"
 #include "raft/membership/membership_steps.h"
@@ -25,6 +26,22 @@ TEST(CheckChange, AVoterCountsOnceItHasStoredWhatWasCommittedAtTheArrival) {
   leader.peers[1].reachable = false;
   EXPECT_TRUE(absl::IsOutOfRange(remove("b")));
   EXPECT_FALSE(AwaitsVoters(remove("b")));
+}
+
+TEST(CheckChange, ARefusalDoesNotBlameAVoterWhoseReplyMayStillArrive) {
+  const Members now = BuildMembers({.voters = {"a", "b", "c"}}, {});
+  NodeStatus leader{.id = "a"};
+  leader.peers = {{.id = "b", .match = Index{49}, .reachable = true}, {.id = "c"}};
+  const auto remove = [&](const NodeId& node) {
+    return CheckChange(now, RemoveMember(now, node), leader, {Time(1s), Index{50}}, AddressForm::kHostAndPort)
+        .status()
+        .ToString();
+  };
+  EXPECT_THAT(remove("a"), testing::HasSubstr(": c does not respond;"));
+  EXPECT_THAT(remove("c"), testing::HasSubstr(": b has not responded yet;"));
+  leader.peers[0].last_contact = Time(2s);
+  EXPECT_THAT(remove("a"), testing::HasSubstr(": c does not respond;"));
+  EXPECT_THAT(remove("c"), testing::HasSubstr(": b lacks committed entries;"));
 }
 
 TEST(CheckAddress, OnlyAnOwnTransportMayUseOtherForms) {
