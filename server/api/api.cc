@@ -88,7 +88,8 @@ Api::Api(ApiConfig config, KvReplica& replica, const Environment& environment, N
             const std::string own_id = node_.status().cluster_id;
             return member_addresses_.Has(node) && (own_id.empty() || own_id == cluster_id);
           },
-          config.self, [new_unique_id = config.new_unique_id] { return new_unique_id() + new_unique_id(); }),
+          config.self, [new_unique_id = config.new_unique_id] { return new_unique_id() + new_unique_id(); },
+          {.chaos = config.chaos, .peer_tls = config.peer_tls}),
       request_filter_(router_, std::move(config.on_request_completed), [this] { replica_.node().EndBatch(); },
                       {.hosts = std::move(config.hosts),
                        .chaos = config.chaos,

@@ -47,6 +47,7 @@ struct ApiConfig {
   Timings timings;
   AllowedHosts hosts;
   bool chaos = true;                           // whether fault injection is allowed
+  bool peer_tls = false;                       // whether the nodes use TLS among each other
   PeerClient::Tls tls;                         // provides the certificates for HTTPS requests to other nodes
   std::function<std::string()> new_unique_id;  // returns 128 random bits as text, for session ids
   // Callbacks for metrics and logs. They run on the threads of the HTTP server.

@@ -16,8 +16,8 @@ using std::chrono::milliseconds;
 
 }  // namespace
 
-ConfigApi::ConfigApi(NodeId self, Timings current, std::function<void(Timings)> apply, FanOut& fan_out)
-    : self_(std::move(self)), apply_(std::move(apply)), fan_out_(fan_out), timings_(current) {}
+ConfigApi::ConfigApi(NodeId self, Timings initial, std::function<void(Timings)> apply, FanOut& fan_out)
+    : self_(std::move(self)), initial_(initial), apply_(std::move(apply)), fan_out_(fan_out), timings_(initial) {}
 
 void ConfigApi::Register(Router& router) {
   router.Add("GET", "/api/config", NonBlocking([this](const HttpRequest&) { return Describe(); }));
@@ -31,12 +31,16 @@ void ConfigApi::Register(Router& router) {
              {.body = true});
 }
 
-absl::StatusOr<Timings> ConfigApi::Parse(const std::string& body, Timings current) {
+absl::StatusOr<Timings> ConfigApi::Parse(const std::string& body, Timings current) const {
   StrictJsonDocument document(body);
   const JsonObject object = document.object();
+  const bool reset = object.Get<bool>("reset", false);
+  if (reset) current = initial_;
   // Reads the JSON field `name` into `timing`. Leaves `timing` unchanged if the field is absent or 0.
-  const auto take = [&object](const char* name, int64_t low, int64_t high, Duration& timing) {
-    if (object.Get<int64_t>(name, 0) != 0) timing = milliseconds(object.GetInRange<int64_t>(name, low, high));
+  const auto take = [&](const char* name, int64_t low, int64_t high, Duration& timing) {
+    if (object.Get<int64_t>(name, 0) == 0) return;
+    if (reset) object.Fail(name, "cannot be combined with \"reset\"");
+    timing = milliseconds(object.GetInRange<int64_t>(name, low, high));
   };
   take("election_timeout_ms", 50, kMaxLiveElectionTimeoutMs, current.election_timeout);
   take("heartbeat_ms", 10, 500, current.heartbeat);

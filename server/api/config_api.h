@@ -17,9 +17,9 @@ inline constexpr int kMaxLiveElectionTimeoutMs = 2000;
 
 class ConfigApi {
  public:
-  // `current` holds the node's election timeout and heartbeat interval, and `apply` is called to change them. This
+  // `initial` holds the election timeout and heartbeat interval of the node's flags, and `apply` changes them. This
   // object caches the values, so no other code may change them. `fan_out` must outlive this object.
-  ConfigApi(NodeId self, Timings current, std::function<void(Timings)> apply, FanOut& fan_out);
+  ConfigApi(NodeId self, Timings initial, std::function<void(Timings)> apply, FanOut& fan_out);
 
   // This object must outlive all requests to `router`.
   void Register(Router& router);
@@ -28,10 +28,12 @@ class ConfigApi {
   HttpResponse Describe() const;
   HttpResponse Change(const HttpRequest& request);
   HttpResponse ChangeAll(const HttpRequest& request);
-  // Parses the timings in `body`. Timings that it omits keep their values from `current`.
-  static absl::StatusOr<Timings> Parse(const std::string& body, Timings current);
+  // Parses the timings in `body`. Timings that it omits keep their values from `current`. A reset yields
+  // `initial_`, to which the limits for live changes do not apply.
+  absl::StatusOr<Timings> Parse(const std::string& body, Timings current) const;
 
   const NodeId self_;
+  const Timings initial_;
   const std::function<void(Timings)> apply_;
   FanOut& fan_out_;
   mutable Mutex mutex_;

@@ -53,6 +53,7 @@ ApiConfig ApiConfigOf(const Options& options, const Credentials& credentials) {
                    .timings = options.timings,
                    .hosts = AllowedHosts(DefaultAllowedHosts(options), options.allowed_hosts),
                    .chaos = options.chaos,
+                   .peer_tls = !options.tls.certificate.path.empty(),
                    .tls = [&credentials] { return credentials.peer_http_tls(); },
                    .new_unique_id = NewUniqueId,
                    .remedy_formatter = RemedyFormatterOf(options)};

@@ -102,8 +102,8 @@ std::string CallerHeader(const Caller& caller) {
   return header;
 }
 
-AccessControl::AccessControl(IsNode is_node, const NodeId& self, std::function<std::string()> random)
-    : is_node_(std::move(is_node)), cookie_(CookieName(self)), sessions_(std::move(random)) {}
+AccessControl::AccessControl(IsNode is_node, const NodeId& self, std::function<std::string()> random, NodeFlags flags)
+    : is_node_(std::move(is_node)), flags_(flags), cookie_(CookieName(self)), sessions_(std::move(random)) {}
 
 void AccessControl::SetTokens(std::shared_ptr<const TokenTable> tokens) {
   {
@@ -169,8 +169,8 @@ AccessControl::Decision AccessControl::Authorize(const HttpRequest& request, boo
     decision.rejection = ErrorResponse(403, "no role allows this request");
   } else if (const auto missing = need ? Missing(*need, *decision.caller) : std::nullopt) {
     decision.rejection =
-        ErrorResponse(403, absl::StrCat("the role ", ToString(*missing), " is needed; ", decision.caller->name, " has ",
-                                        ToString(decision.caller->roles)));
+        ErrorResponse(403, absl::StrCat("the role ", ToString(*missing), " is needed; the roles of the token \"",
+                                        decision.caller->name, "\" are: ", ToString(decision.caller->roles)));
   } else if (!WithinPrefixes(request, *decision.caller)) {
     decision.rejection =
         ErrorResponse(403, absl::StrCat(decision.caller->name, " may only access keys with its prefixes"));
@@ -277,6 +277,8 @@ HttpResponse AccessControl::Describe(const HttpRequest& request) const {
   json["roles"] =
       JsonArray(known ? request.caller->roles : AccessRoles(), [](AccessRole role) { return Json(ToString(role)); });
   json["encrypted"] = request.client != nullptr && request.client->encrypted;
+  json["chaos"] = flags_.chaos;
+  json["peer_tls"] = flags_.peer_tls;
   return {.body = Dump(json)};
 }
 

@@ -32,6 +32,12 @@ std::string CallerHeader(const Caller& caller);
 // each have a node called "node1".
 inline constexpr char kClusterHeader[] = "Raftly-Cluster";
 
+// The flags that /api/session reports, so that the dashboard offers only what this node accepts.
+struct NodeFlags {
+  bool chaos = true;
+  bool peer_tls = false;
+};
+
 // Identifies callers and decides whether their requests are allowed. Thread-safe.
 class AccessControl {
  public:
@@ -39,7 +45,7 @@ class AccessControl {
   using IsNode = std::function<bool(const NodeId& node, std::string_view cluster_id)>;
 
   // `random` generates session ids, and must return 256 unpredictable bits as text.
-  AccessControl(IsNode is_node, const NodeId& self, std::function<std::string()> random);
+  AccessControl(IsNode is_node, const NodeId& self, std::function<std::string()> random, NodeFlags flags = {});
 
   // Replaces the tokens and their roles. With null, all requests are allowed.
   void SetTokens(std::shared_ptr<const TokenTable> tokens);
@@ -75,6 +81,7 @@ class AccessControl {
   std::string SetCookie(const HttpRequest& request, const std::string& value, int64_t seconds) const;
 
   const IsNode is_node_;
+  const NodeFlags flags_;
   // The name of the session cookie. It includes the node id, because browsers share cookies between all ports of a
   // host, and several nodes may run on one host.
   const std::string cookie_;

@@ -99,7 +99,7 @@ TEST_F(AccessTest, RoleAllowsOnlyItsRoutes) {
   EXPECT_EQ(HandleLocally("HEAD", "/keys/k", "r-token").status, 200);
   const HttpResponse rejected = HandleLocally("PUT", "/keys/k", "r-token");
   EXPECT_EQ(rejected.status, 403);
-  EXPECT_THAT(rejected.body, HasSubstr("the role write is needed; reader has read"));
+  EXPECT_THAT(rejected.body, HasSubstr(R"(the role write is needed; the roles of the token \"reader\" are: read)"));
   EXPECT_EQ(HandleLocally("PUT", "/keys/k", "w-token").status, 200);
   EXPECT_EQ(HandleLocally("GET", "/nothing", "r-token").status, 404);
   EXPECT_EQ(HandleLocally("PATCH", "/status", "r-token").status, 405);

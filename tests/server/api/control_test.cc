@@ -240,12 +240,31 @@ TEST_F(ControlTest, MissingAndZeroSettingsStayUnchanged) {
   EXPECT_EQ(applied_.back().heartbeat, 40ms);
 }
 
+TEST_F(ControlTest, ResetRestoresTheTimingsOfTheStartEvenBeyondTheLiveLimits) {
+  const Timings started{.election_timeout = 5000ms, .heartbeat = 600ms};
+  Router router;
+  FanOut fan_out(
+      "node1", Nodes({"node1"}), [&](const HttpRequest& request) { return router.HandleLocally(request); }, peers_);
+  ConfigApi config(
+      "node1", started, [&](Timings timings) { applied_.push_back(timings); }, fan_out);
+  config.Register(router);
+  for (const char* path : {"/api/config", "/api/cluster/config"}) {
+    const auto post = [&](const char* body) {
+      return router.HandleLocally({.method = "POST", .target = path, .body = body});
+    };
+    ASSERT_EQ(post(R"({"reset":false,"election_timeout_ms":300,"heartbeat_ms":40})").status, 200);
+    EXPECT_NE(applied_.back(), started);
+    EXPECT_THAT(post(R"({"reset":true})").body, HasSubstr(R"("election_timeout_ms":5000,"heartbeat_ms":600)"));
+    EXPECT_EQ(applied_.back(), started);
+  }
+}
+
 TEST_F(ControlTest, InvalidSettingsAreRejectedForNodeAndCluster) {
   for (const char* path : {"/api/config", "/api/cluster/config"}) {
     for (const char* body :
          {R"({"election_timeout_ms":49})", R"({"election_timeout_ms":2001})", R"({"heartbeat_ms":9})",
           R"({"heartbeat_ms":501})", R"({"heartbeat_ms":150})", R"({"heartbeat_ms":40.5})", R"({"heartbeat_ms":"40"})",
-          R"({"election_timeout_ms":-150})", "[]", ""}) {
+          R"({"election_timeout_ms":-150})", R"({"reset":true,"heartbeat_ms":40})", R"({"reset":1})", "[]", ""}) {
       EXPECT_EQ(HandleLocally("POST", path, body).status, 400) << path << body;
     }
   }
