@@ -32,9 +32,7 @@ describe("three nodes", () => {
     await dashboard.waitForEdge(`${await cluster.leader()}/node3`, "silent");
 
     await dashboard.press("Apply to all nodes");
-    await dashboard.page
-      .locator('[data-failed="true"]', { hasText: "Applied to 2 of 3 nodes, not to node3" })
-      .waitFor();
+    await dashboard.waitForTimelineEvent("settings", /no confirmation from node3 .*all other nodes confirmed/);
 
     cluster.startNode("node3");
     await dashboard.waitForTimelineEvent("problem_ended", "node3");

@@ -124,7 +124,7 @@ describe("a value that is not UTF-8", () => {
     await expect.poll(() => conflict.textContent()).toContain("binary, 2.0 KiB");
     await expect(download(conflict)).resolves.toEqual(["k", BYTES]);
     await press("Reload", conflict);
-    await row("k").getByRole("textbox").waitFor({ state: "detached" });
+    await row("k").getByLabel("New value").waitFor({ state: "detached" });
     await expect(download(row("k"))).resolves.toEqual(["k", BYTES]);
   });
 
@@ -232,9 +232,9 @@ describe("a write", () => {
     await open();
     await toggle("k");
     await press("Edit", row("k"));
-    await row("k").getByRole("textbox").fill("mine");
+    await row("k").getByLabel("New value").fill("mine");
     const theirs = await put("k", "theirs");
-    await row("k").getByText(`written version ${theirs}`).waitFor();
+    await row("k").getByText(`changed to version ${theirs}`).waitFor();
     await press("Save", row("k"));
     const conflict = row("k").locator("[data-conflict]");
     await conflict.getByText("theirs", { exact: true }).waitFor();
@@ -253,12 +253,12 @@ describe("a write", () => {
     await open();
     await toggle("k");
     await press("Edit", row("k"));
-    await row("k").getByRole("textbox").fill("mine");
+    await row("k").getByLabel("New value").fill("mine");
     await put("k", "theirs");
     await press("Save", row("k"));
     await press("Reload", row("k"));
-    await expect.poll(() => row("k").getByRole("textbox").inputValue()).toBe("theirs");
-    await row("k").getByRole("textbox").fill("theirs and mine");
+    await expect.poll(() => row("k").getByLabel("New value").inputValue()).toBe("theirs");
+    await row("k").getByLabel("New value").fill("theirs and mine");
     await press("Save", row("k"));
     await expect.poll(() => valueOf("k")).toBe("theirs and mine");
   });
@@ -269,9 +269,9 @@ describe("a write", () => {
     await waitForMode("watching");
     await toggle("k");
     await press("Edit", row("k"));
-    await row("k").getByRole("textbox").fill("mine");
+    await row("k").getByLabel("New value").fill("mine");
     await remove("k");
-    await row("k").getByText("Another client has deleted this key").waitFor();
+    await row("k").getByText("This key no longer exists").waitFor();
     await press("Save", row("k"));
     await press("Create again", row("k"));
     await row("k").getByRole("button", { name: "Edit" }).waitFor();
@@ -284,8 +284,8 @@ describe("a write", () => {
     await toggle("k");
     await expect.poll(() => row("k").textContent()).toMatch(/expires in (1 h|5\d min)/);
     await press("Edit", row("k"));
-    await expect.poll(() => row("k").textContent()).toContain("This key expires");
-    await row("k").getByRole("textbox").fill("new");
+    await expect.poll(() => row("k").textContent()).toContain("keep the remaining time");
+    await row("k").getByLabel("New value").fill("new");
     await press("Save", row("k"));
     await expect.poll(() => valueOf("k")).toBe("new");
     const { remaining_ms } = await cluster.get<{ remaining_ms?: number }>(pathOf("k"));
@@ -370,7 +370,11 @@ describe("a write", () => {
       await page.route("**/api/session", (route) => route.fulfill({ body: JSON.stringify(session) }));
       await page.reload();
     });
-    await dashboard.page.getByText("This requires the role write. The token “onlooker” has read.").first().waitFor();
+    await dashboard.page
+      .locator("#tab-kv")
+      .getByText("This requires the role write, which the token “onlooker” lacks.")
+      .first()
+      .waitFor();
     await toggle("n");
     for (const name of ["Edit", "Add", "Delete…"]) {
       await expect.poll(() => row("n").getByRole("button", { name, exact: true }).isDisabled()).toBe(true);
@@ -402,11 +406,11 @@ describe("unusual keys and values", () => {
       await rows()
         .getByLabel(/^Escapes/)
         .check();
-    await rows().getByRole("textbox").fill(typed);
+    await rows().getByLabel("New value").fill(typed);
     await press("Save", rows());
     await expect.poll(() => valueOf(key)).toBe(key);
     await press("Edit", rows());
-    await expect.poll(() => rows().getByRole("textbox").inputValue()).toBe(typed.replace("\\n", "\n"));
+    await expect.poll(() => rows().getByLabel("New value").inputValue()).toBe(typed.replace("\\n", "\n"));
     await press("Save", rows());
     await rows().getByRole("button", { name: "Edit" }).waitFor();
     await expect.poll(() => valueOf(key)).toBe(key);
@@ -457,7 +461,7 @@ describe("unusual keys and values", () => {
     await keyboard.press("Tab");
     await keyboard.press("Tab");
     await keyboard.press("Enter");
-    await row("k").getByRole("textbox").waitFor();
+    await row("k").getByLabel("New value").waitFor();
     await keyboard.press("ControlOrMeta+A");
     await keyboard.type("typed");
     for (const key of ["Tab", "Tab", "Enter"]) await keyboard.press(key);

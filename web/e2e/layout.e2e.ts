@@ -101,16 +101,18 @@ it("keeps the fields of a row in line, even if a label wraps", async ({ onTestFi
 it("breaks the join command and the members' addresses only between words", async ({ onTestFinished }) => {
   const cluster = await TestCluster.start(["node1"]);
   onTestFinished(() => cluster.stop());
+  await cluster.post("/api/cluster/members", { id: "node2", ...(await cluster.reserveAddresses("node2")) });
   const dashboard = await Dashboard.open(browser, cluster.url(), "#/members");
   onTestFinished(() => dashboard.close());
   const command = dashboard.page.locator("#tab-members code");
-  const addresses = dashboard.page.locator("[data-member] p", { hasText: "127.0.0.1" });
+  const addresses = dashboard.page.locator('[data-member="node1"] p', { hasText: "127.0.0.1" });
   for (let width = 240; width <= 480; width += 20) {
     await dashboard.page.setViewportSize({ width, height: 844 });
     await expect.poll(() => brokenWords(command)).toEqual([]);
     await expect.poll(() => brokenWords(addresses)).toEqual([]);
   }
-  await dashboard.field("gRPC").fill(`${"long".repeat(30)}:7004`);
+  await cluster.post("/api/cluster/members", { id: "long".repeat(30), ...(await cluster.reserveAddresses("long")) });
+  await expect.poll(() => command.count()).toBe(2);
   await expect.poll(() => dashboard.fits()).toBe(true);
 });
 

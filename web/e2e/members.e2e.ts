@@ -33,7 +33,7 @@ async function add(id: string): Promise<void> {
   await form.getByRole("button", { name: "Add", exact: true }).click();
   await waitForRole(id, "learner");
   await dashboard.page.locator(`[data-mark="${id}"][data-role="learner"]`).waitFor({ state: "attached" });
-  await expect.poll(() => row(id).innerText()).toContain(grpc);
+  await expect.poll(() => row(id).innerText()).toContain(`-id ${id} -grpc-addr ${grpc} -http-addr ${http} -join`);
   cluster.join(id);
   await waitForRole(id, "voter");
   await dashboard.waitForNodeStatus(id, "follower");

@@ -142,15 +142,17 @@ describe("Settings", () => {
         : route.continue(),
     );
     await dashboard.press("Apply to all nodes");
-    await dashboard.page.locator('[data-failed="true"]', { hasText: "heartbeat_ms" }).waitFor();
+    await dashboard.page.locator('[data-report="failed"]', { hasText: "heartbeat_ms" }).waitFor();
   });
 
-  it("resets to the server's default timings", async () => {
+  it("resets to the timings that the nodes were started with", async () => {
+    await cluster.post("/api/cluster/config", { election_timeout_ms: 777, heartbeat_ms: 90 });
     await openSettings();
     await dashboard.field("Auto-heal delay").fill("9");
     await dashboard.press("Reset");
-    await expect.poll(() => dashboard.field("Election timeout").inputValue()).toBe("150");
-    await expect.poll(() => dashboard.field("Heartbeat").inputValue()).toBe("50");
+    await expect.poll(() => dashboard.field("Election timeout").inputValue()).toBe("1000");
+    await expect.poll(() => dashboard.field("Heartbeat").inputValue()).toBe("100");
+    await expect.poll(() => cluster.timings()).toEqual(cluster.names.map(() => [1000, 100]));
     await expect.poll(() => dashboard.field("Auto-heal delay").inputValue()).toBe("4");
   });
 });

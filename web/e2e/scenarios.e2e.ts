@@ -31,12 +31,7 @@ async function start(id: string): Promise<void> {
   await dashboard.go(`#/scenarios/${id}`);
   await dashboard.page.locator(`[data-scenario="${id}"]`).waitFor();
   await dashboard.press("Run");
-  // The lease of an interrupted run counts as a client until it expires, so the page may ask for a confirmation.
-  const confirm = dashboard.page.getByRole("button", { name: "Inject the fault" });
-  await eventually("the run has started", async () => {
-    if (await confirm.isVisible()) await confirm.click();
-    return (await steps(id))[0] !== "waiting";
-  });
+  await eventually("the run has started", async () => (await steps(id))[0] !== "waiting");
 }
 
 interface Verdict {
@@ -172,9 +167,17 @@ describe("a run that ends early", () => {
     await dashboard.waitForPill("health", "Partitioned");
     await dashboard.press("Cancel");
     const { outcome, text } = await verdict("minority-partition");
-    expect([outcome, text]).toEqual(["cancelled", expect.stringContaining("All faults have been healed.")]);
+    expect([outcome, text]).toEqual(["cancelled", expect.stringContaining("All faults were healed.")]);
     await expect.poll(() => cluster.rules()).toBe(0);
     expect(dashboard.pageErrors).toEqual([]);
+  });
+
+  it("judges nothing if the user heals its fault", async () => {
+    await start("minority-partition");
+    await dashboard.press("Heal");
+    const { outcome, text } = await verdict("minority-partition");
+    expect([outcome, text]).toEqual(["inconclusive", expect.stringContaining("removed before its time")]);
+    await dashboard.page.getByRole("timer").waitFor({ state: "detached" });
   });
 
   it("heals after an error, and says so", async () => {
@@ -183,7 +186,7 @@ describe("a run that ends early", () => {
     );
     await start("packet-loss");
     const { outcome, text } = await verdict("packet-loss");
-    expect([outcome, text]).toEqual(["failed", expect.stringContaining("no space left. All faults have been healed.")]);
+    expect([outcome, text]).toEqual(["failed", expect.stringContaining("no space left. All faults were healed.")]);
     await expect.poll(() => cluster.rules()).toBe(0);
     await expect.poll(() => steps("packet-loss")).toEqual(["done", "done", "failed", "waiting", "waiting"]);
   });
@@ -220,7 +223,7 @@ describe("a run that ends early", () => {
     await dashboard.waitForEdge("node1/node2", "delayed");
     await start("packet-loss");
     const { outcome, text } = await verdict("packet-loss");
-    expect([outcome, text]).toEqual(["unexpected", expect.stringContaining("heal them first")]);
+    expect([outcome, text]).toEqual(["inconclusive", expect.stringContaining("heal them first")]);
     await expect.poll(() => cluster.rules()).toBeGreaterThan(0);
     await cluster.post("/api/cluster/chaos/heal");
   });

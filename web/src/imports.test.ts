@@ -32,6 +32,11 @@ it("no feature imports another", () => {
   expect(wrong).toEqual([]);
 });
 
+it("no component of a feature turns an error into a message itself, because useAction tells the outcomes apart", () => {
+  const components = files.filter((file) => /^features\/(?!lab\/).*\.tsx$/.test(file));
+  expect(components.filter((file) => importsOf(file).includes("api/request"))).toEqual([]);
+});
+
 it("files import each other by their path from src, not by relative paths", () => {
   expect(files.filter((file) => /(from |import\()"\./.test(readFileSync(SOURCE + file, "utf8")))).toEqual([]);
 });

@@ -25,12 +25,15 @@ it("returns the nodes that did not install the fault", async () => {
   expect(await injectFault({ kind: "isolate", node: "node1" }, 4_000)).toEqual(["node2"]);
 });
 
-it("throws if no node installed the fault", async () => {
-  answer({ action: "isolate", results: [{ node: "node2", error: "rejected" }] });
-  await expect(injectFault({ kind: "isolate", node: "node1" }, 4_000)).rejects.toThrow("no node installed the fault");
+it("does not know the outcome if no node has confirmed the fault", async () => {
+  answer({ action: "isolate", results: [{ node: "node2", error: "no answer in time" }] });
+  await expect(injectFault({ kind: "isolate", node: "node1" }, 4_000)).rejects.toMatchObject({
+    name: "UnknownOutcomeError",
+    message: "no confirmation from node2 (no answer in time)",
+  });
 });
 
-it("returns the result of healing for each node", async () => {
+it("names the nodes that have not confirmed the healing", async () => {
   answer({ healed: { node1: "ok", node2: "rejected" } });
-  expect(await healAll()).toEqual({ node1: "ok", node2: "rejected" });
+  await expect(healAll()).rejects.toThrow("no confirmation from node2 (rejected); all other nodes confirmed");
 });

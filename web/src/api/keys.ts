@@ -14,9 +14,9 @@ export function pathOf(key: string): string {
 export async function putKey(
   key: string,
   value: string,
-  { lease, signal }: { lease?: number; signal?: AbortSignal } = {},
+  { ttl_ms, signal }: { ttl_ms?: number | undefined; signal?: AbortSignal } = {},
 ): Promise<ApiResponse<undefined>> {
-  return request("PUT", pathOf(key), { body: { value, lease }, signal });
+  return request("PUT", pathOf(key), { body: { value, ttl_ms }, signal });
 }
 
 export async function getKey(
@@ -30,6 +30,10 @@ export async function getKey(
 
 export async function deleteKey(key: string, signal?: AbortSignal): Promise<ApiResponse<undefined>> {
   return request("DELETE", pathOf(key), { signal });
+}
+
+export async function deleteKeys(keys: readonly string[]): Promise<void> {
+  await request("POST", "/api/txn", { body: { then: keys.map((key) => ({ op: "delete", key })) } });
 }
 
 export type KeyPage = ResponseOf<"listKeys">;

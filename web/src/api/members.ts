@@ -1,27 +1,27 @@
 import { request } from "@/api/request";
-import type { Members, RequestOf, ResponseOf } from "@/api/types";
+import type { RequestOf } from "@/api/types";
 
 export type NewMember = RequestOf<"addMember">;
 
 const BASE = "/api/cluster/members";
 const pathOf = (id: string) => `${BASE}/${encodeURIComponent(id)}`;
 
-export function addMember(node: NewMember) {
-  return request<Members>("POST", BASE, { body: node });
+export async function addMember(node: NewMember): Promise<void> {
+  await request("POST", BASE, { body: node });
 }
 
-export function replaceMember(old: string, node: RequestOf<"replaceMember">) {
-  return request<Members>("POST", `${pathOf(old)}/replace`, { body: node });
+export async function replaceMember(old: string, node: RequestOf<"replaceMember">): Promise<void> {
+  await request("POST", `${pathOf(old)}/replace`, { body: node });
 }
 
-export function removeMember(id: string) {
-  return request<Members>("DELETE", pathOf(id));
+export async function removeMember(id: string): Promise<void> {
+  await request("DELETE", pathOf(id));
 }
 
-export function promoteMember(id: string) {
-  return request<Members>("POST", `${pathOf(id)}/promote`);
+export async function promoteMember(id: string): Promise<void> {
+  await request("POST", `${pathOf(id)}/promote`);
 }
 
-export function transferLeadership(id: string) {
-  return request<ResponseOf<"transferLeadership">>("POST", "/api/cluster/leader", { body: { id } });
+export async function transferLeadership(id: string): Promise<void> {
+  await request("POST", "/api/cluster/leader", { body: { id } });
 }

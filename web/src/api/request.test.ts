@@ -16,8 +16,8 @@ it("treats an empty body as no data", async () => {
   expect((await request("PUT", "/keys/a")).data).toBeUndefined();
 });
 
-it("throws the server's error message", async () => {
-  answer('{"error":"heartbeat_ms: too high"}', { status: 400 });
+it("throws the server's error message, without a position in the page's own JSON", async () => {
+  answer('{"error":"heartbeat_ms: too high (line 1, column 18)"}', { status: 400 });
   await expect(request("POST", "/api/config")).rejects.toMatchObject({
     name: "RequestError",
     message: "heartbeat_ms: too high",

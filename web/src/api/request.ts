@@ -86,7 +86,8 @@ function parse(text: string): unknown {
 
 function getErrorField(data: unknown): string | undefined {
   if (typeof data !== "object" || data === null || !("error" in data)) return undefined;
-  return typeof data.error === "string" ? data.error : undefined;
+  // A position refers to JSON that the page has written, and that the user never sees.
+  return typeof data.error === "string" ? data.error.replace(/ \(line \d+, column \d+\)/, "") : undefined;
 }
 
 export function getErrorMessage(error: unknown): string {

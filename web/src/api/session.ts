@@ -4,14 +4,14 @@ import type { ResponseOf } from "@/api/types";
 
 export type Session = ResponseOf<"getSession">;
 
-export async function readSession(): Promise<Session> {
-  return (await request<Session>("GET", "/api/session")).data;
+export async function readSession(signal: AbortSignal): Promise<Session> {
+  return (await request<Session>("GET", "/api/session", { signal })).data;
 }
 
-export async function beginSession(token: string): Promise<Session> {
-  return (await request<Session>("POST", "/api/session", { body: { token } })).data;
+export async function beginSession(token: string): Promise<void> {
+  await request<Session>("POST", "/api/session", { body: { token } });
 }
 
-export async function endSession(): Promise<void> {
-  await request<Session>("DELETE", "/api/session");
+export async function endSession(signal: AbortSignal): Promise<void> {
+  await request<Session>("DELETE", "/api/session", { signal });
 }

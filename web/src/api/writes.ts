@@ -2,10 +2,11 @@
 // has an id (the header Idempotency-Key). Puts and deletes also name the version that they replace, so that they cannot
 // overwrite a change that the user has not seen.
 import { getKey, pathOf } from "@/api/keys";
+import { isOutcomeUnknown } from "@/api/outcome";
 import { getErrorMessage, request, RequestError, type ApiResponse } from "@/api/request";
 import type { ResponseOf } from "@/api/types";
 
-// A key has a lease, or a time to live, or neither.
+// A key has a lease, or a time to live, or neither. A `ttl_ms` of 0 asks for neither.
 interface Expiry {
   lease?: number | undefined;
   ttl_ms?: number | undefined;
@@ -40,21 +41,16 @@ export async function newIdempotencyKey(): Promise<string> {
   }
 }
 
-// Whether a failed write may have been applied anyway: there was no response, or the server or a proxy failed.
-export function isOutcomeUnknown(error: unknown): boolean {
-  return error instanceof RequestError && [0, 500, 502, 504].includes(error.status);
-}
-
 // Whether a retried write may have been applied by an earlier attempt, even though this attempt failed with `error`.
 export function rejectsOnlyThisAttempt(error: unknown): boolean {
   return error instanceof RequestError && (error.status >= 500 || [401, 403, 408, 410, 429].includes(error.status));
 }
 
-// Looks up the key's current lease or remaining time to live, and adds it to a put. Otherwise the put would make the
-// key permanent. Another client may change either after the lookup. That is safe: the key's version then differs from
-// the put's `expectedVersion`, so the server rejects the put.
+// Looks up the key's current lease or remaining time to live, and adds it to a put without `ttl_ms`. Otherwise the
+// put would make the key permanent. Another client may change either after the lookup. That is safe: the key's version
+// then differs from the put's `expectedVersion`, so the server rejects the put.
 export async function withCurrentExpiry(change: Write): Promise<Write> {
-  if (change.op !== "put" || change.expectedVersion === 0) return change;
+  if (change.op !== "put" || change.expectedVersion === 0 || change.ttl_ms !== undefined) return change;
   try {
     const { lease, remaining_ms } = (await getKey(change.key)).data;
     return { ...change, lease, ttl_ms: remaining_ms === undefined ? undefined : Math.max(remaining_ms, MIN_TTL_MS) };
@@ -98,7 +94,7 @@ async function send(change: Write, idempotencyKey: string): Promise<WriteRespons
     change.expectedVersion === 0 ? { "If-None-Match": "*" } : { "If-Match": `"${change.expectedVersion}"` };
   return change.op === "put"
     ? request("PUT", path, {
-        body: { value: change.value, lease: change.lease, ttl_ms: change.ttl_ms },
+        body: { value: change.value, lease: change.lease, ttl_ms: change.ttl_ms || undefined },
         headers: { ...headers, ...condition },
       })
     : request("DELETE", path, { headers: { ...headers, ...condition } });

@@ -44,6 +44,14 @@ it("switches tabs with the arrow keys, and updates the address", () => {
   expect(location.hash).toBe("#/scenarios/happy-path");
 });
 
+it("adds no step to the history when a field of Settings gets the focus", () => {
+  location.hash = "#/settings/heartbeat";
+  renderWith(<App />, storeWith({ cluster: cluster() }));
+  const steps = history.length;
+  fireEvent.focus(screen.getByLabelText("Auto-heal delay"));
+  expect([location.hash, history.length]).toEqual(["#/settings/auto-heal", steps]);
+});
+
 it("keeps text that was typed into a hidden tab", async () => {
   location.hash = "#/kv/put";
   renderWith(<App />, storeWith({ cluster: cluster() }));

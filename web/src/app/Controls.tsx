@@ -19,6 +19,7 @@ export function Controls({ route }: { route: Route }) {
       {TABS.map(({ id, title }) => {
         if (id === "overview") return null;
         const Panel = PANELS[id];
+        const followsFocus = id === "settings";
         return (
           <div
             key={id}
@@ -36,7 +37,11 @@ export function Controls({ route }: { route: Route }) {
                 </p>
               }
             >
-              <Panel selected={route.items[id]} onSelect={(item: string) => go(id, item)} active={id === route.tab} />
+              <Panel
+                selected={route.items[id]}
+                onSelect={(item: string) => go(id, item, followsFocus)}
+                active={id === route.tab}
+              />
             </Suspense>
           </div>
         );

@@ -15,22 +15,19 @@ function serve(...answers: [number, unknown][]) {
   return fetched;
 }
 
-async function renderGate() {
-  const authorized = vi.fn();
-  await act(async () => {
+const renderGate = () =>
+  act(async () => {
     render(
-      <SessionGate onAuthorized={authorized}>
+      <SessionGate>
         <p>inside</p>
         <SessionMark />
       </SessionGate>,
     );
   });
-  return authorized;
-}
 
 it("shows the page if no token is required", async () => {
   serve([200, OPEN]);
-  expect(await renderGate()).toHaveBeenCalledOnce();
+  await renderGate();
   expect(screen.getByText("inside")).toBeInTheDocument();
 });
 
@@ -40,7 +37,7 @@ it("asks for a token first, sends it, and clears the field", async () => {
     [401, { error: "invalid token" }],
     [200, { ...CLOSED, name: "ann", roles: ["read"] }],
   );
-  const authorized = await renderGate();
+  await renderGate();
   expect(screen.queryByText("inside")).toBeNull();
   const begin = async (token: string) => {
     fireEvent.change(screen.getByLabelText("Token"), { target: { value: token } });
@@ -49,12 +46,12 @@ it("asks for a token first, sends it, and clears the field", async () => {
   await begin("wrong");
   expect(screen.getByRole("alert")).toHaveTextContent("invalid token");
   expect(screen.getByLabelText("Token")).toHaveValue("");
-  expect(authorized).not.toHaveBeenCalled();
+  expect(screen.queryByText("inside")).toBeNull();
   await begin("right");
-  expect(fetched).toHaveBeenLastCalledWith(
+  expect(fetched).toHaveBeenCalledWith(
     "/api/session",
     expect.objectContaining({ method: "POST", body: '{"token":"right"}' }),
   );
-  expect(authorized).toHaveBeenCalledOnce();
+  expect(screen.getByText("inside")).toBeInTheDocument();
   expect(screen.getByRole("button", { name: "Log out (ann)" })).toBeInTheDocument();
 });

@@ -1,5 +1,5 @@
 import { useContext } from "react";
-import { endSession } from "@/api/session";
+import { LogOutContext } from "@/app/SessionGate";
 import { SessionContext } from "@/state/session";
 import { Button } from "@/components/Button";
 
@@ -9,13 +9,10 @@ const LOCAL = new Set(["localhost", "127.0.0.1", "[::1]"]);
 // except on localhost.
 export function SessionMark() {
   const session = useContext(SessionContext);
+  const logOut = useContext(LogOutContext);
   if (!session) return null;
   const missing = [!session.required && "tokens", !session.encrypted && "TLS"].filter(Boolean).join(" and ");
   const exposed = missing !== "" && !LOCAL.has(location.hostname);
-  const leave = async () => {
-    await endSession();
-    location.reload();
-  };
   return (
     <>
       {exposed && (
@@ -27,7 +24,7 @@ export function SessionMark() {
         </p>
       )}
       {session.name && (
-        <Button className="px-1.5 py-0.5 text-xs" title={session.roles.join(", ")} onClick={() => void leave()}>
+        <Button className="px-1.5 py-0.5 text-xs" title={session.roles.join(", ")} onClick={logOut}>
           Log out ({session.name})
         </Button>
       )}

@@ -1,10 +1,10 @@
 import { useState, type FormEvent } from "react";
 import { getErrorMessage } from "@/api/request";
-import { beginSession, type Session } from "@/api/session";
+import { beginSession } from "@/api/session";
 import { Button } from "@/components/Button";
 
 // Exchanges a token for a session. The page does not store the token: the server sets a cookie instead.
-export function TokenForm({ onSession }: { onSession(session: Session): void }) {
+export function TokenForm({ note, onLoggedIn }: { note: string | false; onLoggedIn(): void }) {
   const [token, setToken] = useState("");
   const [error, setError] = useState("");
   const [busy, setBusy] = useState(false);
@@ -13,7 +13,8 @@ export function TokenForm({ onSession }: { onSession(session: Session): void }) 
     event.preventDefault();
     setBusy(true);
     try {
-      onSession(await beginSession(token.trim()));
+      await beginSession(token.trim());
+      onLoggedIn();
     } catch (thrown) {
       setError(getErrorMessage(thrown));
     } finally {
@@ -26,6 +27,11 @@ export function TokenForm({ onSession }: { onSession(session: Session): void }) 
     <main className="grid h-dvh place-items-center p-4">
       <form onSubmit={submit} className="grid w-full max-w-sm gap-3 rounded-md border border-line bg-panel p-4">
         <h1 className="text-base font-bold">Raftly</h1>
+        {note && (
+          <p role="status" className="text-candidate">
+            {note}
+          </p>
+        )}
         <label className="grid gap-1 font-medium">
           Token
           <input

@@ -4,8 +4,10 @@ import { getNodeId } from "@/api/nodeId";
 import { pollHistory } from "@/app/pollHistory";
 import type { AppStore } from "@/state/state";
 
-export function connect(store: AppStore): void {
-  openEventStream({
+// Returns a function that disconnects it.
+export function connect(store: AppStore): () => void {
+  const abort = new AbortController();
+  const closeStream = openEventStream({
     onFrame: (frame) => store.dispatch({ type: "frame", frame, at: Date.now() }),
     onStatus(status) {
       const before = store.get().connection;
@@ -14,7 +16,11 @@ export function connect(store: AppStore): void {
       if (status === "open" && before.status !== "open") void loadServingNode(store);
     },
   });
-  void pollHistory(store);
+  void pollHistory(store, abort.signal);
+  return () => {
+    closeStream();
+    abort.abort();
+  };
 }
 
 async function loadServingNode(store: AppStore): Promise<void> {

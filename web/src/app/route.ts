@@ -54,8 +54,9 @@ export function addressOf(tab: TabId, item: string): string {
   return item ? `#/${tab}/${item}` : `#/${tab}`;
 }
 
-export function go(tab: TabId, item: string): void {
-  location.hash = addressOf(tab, item);
+// With `replace`, the browser's history gets no new step.
+export function go(tab: TabId, item: string, replace = false): void {
+  location[replace ? "replace" : "assign"](addressOf(tab, item));
 }
 
 function isTab(text: string): text is TabId {

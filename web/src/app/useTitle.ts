@@ -8,5 +8,6 @@ export function useTitle(): void {
   const { glyph, word } = useSelector((state) => HEALTH_STYLES[shownHealth(state)]);
   useEffect(() => {
     document.title = `${glyph} ${word} · Raftly`;
+    return () => void (document.title = "Raftly");
   }, [glyph, word]);
 }

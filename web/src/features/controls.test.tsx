@@ -5,7 +5,19 @@ import { ChaosTab } from "@/features/chaos/ChaosTab";
 import { KvTab } from "@/features/kv/KvTab";
 import { ScenariosTab } from "@/features/scenarios/ScenariosTab";
 import { SettingsTab } from "@/features/settings/SettingsTab";
-import { cluster, health, isolated, members, renderWith, storeWith } from "@/test/fixtures";
+import { SessionContext } from "@/state/session";
+import {
+  cluster,
+  down,
+  health,
+  isolated,
+  members,
+  renderWith,
+  send,
+  session,
+  status,
+  storeWith,
+} from "@/test/fixtures";
 import type { Run } from "@/state/run";
 
 const fetch = vi.fn<typeof globalThis.fetch>();
@@ -15,12 +27,15 @@ beforeEach(() => {
   answers = {};
   fetch.mockReset().mockImplementation((path, init) => {
     const {
-      status = 200,
+      status: code = 200,
       body,
       node = "node1",
     } = answers[`${init?.method} ${path as string}`] ?? { status: 404, body: { error: "unexpected" } };
     return Promise.resolve(
-      new Response(body === undefined ? null : JSON.stringify(body), { status, headers: { "Raftly-Node": node } }),
+      new Response(body === undefined ? null : JSON.stringify(body), {
+        status: code,
+        headers: { "Raftly-Node": node },
+      }),
     );
   });
   vi.stubGlobal("fetch", fetch);
@@ -33,6 +48,26 @@ const press = (name: string) => fireEvent.click(screen.getByRole("button", { nam
 const type = (label: string, value: string) => fireEvent.change(screen.getByLabelText(label), { target: { value } });
 
 const serving = health(3, { clients: { active: true, requests_last_minute: 1_200, watchers: 1, leases: 0 } });
+
+it.each([
+  ["a reader", session("eve", ["read"]), /requires the role (chaos|operate), which the token “eve” lacks/, true],
+  ["-chaos=false", session("", [], { required: false, chaos: false }), /switched off on this node/, false],
+])("disables what the node would refuse with %s, and says why", async (_, user, reason, noSettings) => {
+  answers["GET /api/cluster/config"] = { body: { nodes: [{ node: "n", election_timeout_ms: 300, heartbeat_ms: 40 }] } };
+  renderWith(
+    <SessionContext.Provider value={user}>
+      <ScenariosTab selected="leader-crash" onSelect={vi.fn()} />
+      <ChaosTab selected="loss" onSelect={vi.fn()} />
+      <SettingsTab selected="heartbeat" onSelect={vi.fn()} />
+    </SessionContext.Provider>,
+    storeWith({ cluster: cluster(), health: health() }),
+  );
+  await screen.findByText("300 ms");
+  const names = ["Run", "Heal all", "Drop messages", "Apply to all nodes", "Reset"];
+  const disabled = names.map((name) => screen.getByText<HTMLButtonElement>(name, { selector: "button" }).disabled);
+  expect(disabled).toEqual([true, true, true, noSettings, noSettings]);
+  expect(screen.getAllByText(reason)).toHaveLength(noSettings ? 3 : 2);
+});
 
 describe("ScenariosTab", () => {
   const runs = (run: Partial<Run>, running: string | null = null) => ({
@@ -82,6 +117,8 @@ describe("ScenariosTab", () => {
     renderWith(<ScenariosTab selected="leader-crash" onSelect={vi.fn()} />, store, { run: vi.fn(), cancel });
     expect(screen.getByText("running").closest("li")).toHaveAttribute("aria-current", "step");
     expect(screen.getByRole("timer")).toHaveTextContent(/healed in \d\.\d s/);
+    fireEvent.click(screen.getByRole("button", { name: "Cancel" }), { detail: 2 });
+    expect(cancel, "after the second click of a double click on Run").not.toHaveBeenCalled();
     press("Cancel");
     expect(cancel).toHaveBeenCalled();
   });
@@ -162,23 +199,32 @@ describe("ChaosTab", () => {
     answers["POST /api/cluster/chaos/loss"] = { status: 400, body: { error: "loss_rate: too high" } };
     show("loss");
     press("Drop messages");
-    expect(await screen.findByRole("alert")).toHaveTextContent("Fault not injected: loss_rate: too high");
+    expect(await screen.findByRole("alert")).toHaveTextContent("Failed: loss_rate: too high");
+  });
+
+  it("does not know the outcome without a response, until the nodes list the fault", async () => {
+    fetch.mockRejectedValue(new TypeError());
+    const { store } = show("isolate");
+    press("Isolate");
+    expect(await screen.findByRole("alert")).toHaveTextContent("Outcome unknown");
+    send(store, { type: "chaos", timestamp: 2, data: isolated("node1") });
+    expect(screen.queryByRole("alert")).toBeNull();
   });
 
   it("lists the active faults, and heals them", async () => {
     answers["POST /api/cluster/chaos/heal"] = { body: { healed: { node1: "ok", node2: "ok", node3: "rejected" } } };
-    renderWith(
+    const { store } = renderWith(
       <ChaosTab selected="isolate" onSelect={vi.fn()} />,
-      storeWith({ cluster: cluster(), chaos: isolated("node2") }),
+      storeWith({ cluster: cluster(3, { node3: down("node3") }), chaos: isolated("node2") }),
     );
     expect(screen.getByText("1 fault is active.")).toBeInTheDocument();
     expect(within(screen.getByRole("region", { name: "Active faults" })).getByRole("listitem")).toHaveTextContent(
       "node2 is isolateduntil healed",
     );
     press("Heal all");
-    expect(await screen.findByRole("alert")).toHaveTextContent(
-      "Not healed on node3: rejected. A node that is down has lost its faults anyway.",
-    );
+    expect(await screen.findByRole("alert")).toHaveTextContent("no confirmation from node3 (rejected)");
+    send(store, status(cluster()));
+    expect(screen.queryByRole("alert")).toBeNull();
   });
 });
 
@@ -217,6 +263,24 @@ describe("KvTab", () => {
     expect(await screen.findByText("old")).toBeInTheDocument();
   });
 
+  it("puts a key with a time to live", async () => {
+    answers["PUT /keys/hello"] = {};
+    renderWith(<KvTab selected="put" onSelect={vi.fn()} active />);
+    type("Time to live (s)", "90");
+    press("PUT");
+    await screen.findByText("Written with a time to live of 1 min 30 s");
+    expect(bodies("/keys/hello")).toEqual([{ value: "world", ttl_ms: 90_000 }]);
+  });
+
+  it("gets the whole value with its line breaks, and the remaining time", async () => {
+    const value = " a\n\n  b\n".repeat(200);
+    answers["GET /keys/hello"] = { body: { key: "hello", value, remaining_ms: 41_500 } };
+    renderWith(<KvTab selected="get" onSelect={vi.fn()} active />);
+    press("GET");
+    await screen.findByText(/Had 41 s left to live/);
+    expect(document.querySelector("li pre")?.textContent).toBe(value);
+  });
+
   it("shows a missing key as a result", async () => {
     answers["GET /keys/hello"] = { status: 404, body: { error: "not found" } };
     renderWith(<KvTab selected="get" onSelect={vi.fn()} active />);
@@ -238,6 +302,7 @@ describe("SettingsTab", () => {
     heartbeat_ms: 40,
     ...(error && { error }),
   });
+  const restarted = { ...row("node2"), heartbeat_ms: 77 };
   const show = () => {
     const store = storeWith();
     store.dispatch({ type: "stream", status: "open", at: 1 });
@@ -263,16 +328,24 @@ describe("SettingsTab", () => {
   });
 
   it.each([
-    ["a reset", () => press("Reset")],
+    [
+      "a restart with other values",
+      () => (answers["GET /api/cluster/config"] = { body: { nodes: [row("node1"), restarted] } }),
+    ],
     ["an edit", () => type("Heartbeat", "41")],
-  ])("no longer calls the timings applied after %s", async (_, change) => {
-    answers["POST /api/cluster/config"] = { body: { nodes: [row("node1"), row("node2")] } };
-    show();
-    press("Apply to all nodes");
-    await screen.findByText("Applied to all 2 nodes");
-    change();
-    expect(screen.queryByText(/^Applied/)).toBeNull();
-  });
+  ])(
+    "no longer calls the timings applied after %s",
+    async (_, change) => {
+      answers["POST /api/cluster/config"] = { body: { nodes: [row("node1"), row("node2")] } };
+      show();
+      await screen.findByText("node2");
+      press("Apply to all nodes");
+      await screen.findByText("Applied to all 2 nodes");
+      change();
+      await waitFor(() => expect(screen.queryByText(/^Applied/)).toBeNull(), { timeout: 20_000 });
+    },
+    30_000,
+  );
 
   it("rejects a heartbeat that is not below the timeout, and warns about one above half of it", async () => {
     show();
@@ -285,27 +358,39 @@ describe("SettingsTab", () => {
     expect(screen.getByRole("button", { name: "Apply to all nodes" })).toBeEnabled();
   });
 
-  it("lists the nodes that did not apply the timings", async () => {
-    answers["POST /api/cluster/config"] = { body: { nodes: [row("node1"), row("node2", "connection rejected")] } };
+  it.each([
+    [
+      { body: { nodes: [row("node1"), row("node2", "no answer")] } },
+      "no confirmation from node2 (no answer); all other nodes confirmed",
+    ],
+    [{ status: 504 }, "HTTP 504"],
+  ])("does not know whether timings were applied without a confirmation (case %#)", async (answer, reason) => {
+    answers["POST /api/cluster/config"] = answer;
     show();
     await screen.findByText("node2");
     press("Apply to all nodes");
-    expect(await screen.findByText("Applied to 1 of 2 nodes, not to node2 (connection rejected)")).toHaveAttribute(
-      "data-failed",
-      "true",
-    );
+    expect(await screen.findByRole("alert")).toHaveTextContent(`Outcome unknown: ${reason}`);
   });
 
-  it("saves the auto-heal delay as soon as it is valid, and resets it", async () => {
+  it("saves the auto-heal delay as soon as it is valid, but not the beginning of an invalid one", async () => {
     const { store } = show();
     await screen.findByText("node2");
-    type("Auto-heal delay", "31");
+    for (const text of ["6", "60"]) type("Auto-heal delay", text);
     expect(store.get().preferences.autoHealMs).toBe(4_000);
     type("Auto-heal delay", "12");
     expect(store.get().preferences.autoHealMs).toBe(12_000);
+  });
+
+  it("resets the timings of all nodes, and the auto-heal delay", async () => {
+    const { store } = show();
+    await screen.findByText("node2");
+    type("Auto-heal delay", "12");
+    type("Heartbeat", "41");
+    answers["GET /api/cluster/config"] = answers["POST /api/cluster/config"] = { body: { nodes: [restarted] } };
     press("Reset");
+    await screen.findByText("Restored the timings of the flags on node2");
+    expect(bodies("/api/cluster/config")).toEqual([{ reset: true }]);
+    expect(screen.getByLabelText("Heartbeat")).toHaveValue(77);
     expect(store.get().preferences.autoHealMs).toBe(4_000);
-    expect(screen.getByLabelText("Election timeout")).toHaveValue(150);
-    expect(fetch.mock.calls.every(([, init]) => init?.method === "GET")).toBe(true);
   });
 });

@@ -3,7 +3,7 @@ import type { Scenario } from "@/scenarios/scenario";
 
 const KEYS = 3;
 
-// The log also has entries that the scenario has not written, such as those for its lease.
+// The log also has entries that the scenario has not written, such as those of the cluster's clock.
 function describeMissed(entries: number): string {
   const others = entries - KEYS;
   return others > 0 ? `${KEYS} writes, ${others} other ${others === 1 ? "entry" : "entries"}` : `${KEYS} writes`;

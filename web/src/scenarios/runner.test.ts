@@ -1,18 +1,16 @@
 // @vitest-environment jsdom
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { healAll, injectFault, type Fault } from "@/api/chaos";
-import { putKey } from "@/api/keys";
-import { grantLease, revokeLease } from "@/api/leases";
+import { deleteKeys, putKey } from "@/api/keys";
 import { RequestError } from "@/api/request";
-import type { ClusterNode } from "@/api/types";
+import type { ClusterNode, Rule } from "@/api/types";
 import { scenarios } from "@/scenarios";
 import { createRunner } from "@/scenarios/runner";
 import type { AppStore } from "@/state/state";
 import { cluster, health, isolated, silentNode3, rulesOn, status, storeWith } from "@/test/fixtures";
 
 vi.mock("@/api/chaos", async (original) => ({ ...(await original<object>()), injectFault: vi.fn(), healAll: vi.fn() }));
-vi.mock("@/api/leases");
-vi.mock("@/api/keys", () => ({ putKey: vi.fn() }));
+vi.mock("@/api/keys", () => ({ putKey: vi.fn(), deleteKeys: vi.fn() }));
 
 // A fake cluster for scenarios. It commits every write. A test defines its reaction to faults with `onFault`.
 class StubCluster {
@@ -22,15 +20,15 @@ class StubCluster {
   onHeal: () => void = () => undefined;
 
   constructor(readonly store: AppStore) {
-    vi.mocked(grantLease).mockResolvedValue(7);
     vi.mocked(injectFault).mockImplementation((fault, for_ms) => {
       setTimeout(() => this.removeFault(), for_ms);
+      if ("node" in fault) this.listRules([{ id: `${fault.kind}-${fault.node}-in`, action: "drop" }]);
       this.onFault(fault);
       return Promise.resolve([]);
     });
     vi.mocked(healAll).mockImplementation(() => {
       this.removeFault();
-      return Promise.resolve({});
+      return Promise.resolve();
     });
     vi.mocked(putKey).mockImplementation(() => {
       ++this.commit_index;
@@ -40,7 +38,16 @@ class StubCluster {
     this.report();
   }
 
+  listRules(rules: Rule[]) {
+    this.store.dispatch({
+      type: "frame",
+      frame: { type: "chaos", timestamp: 1, data: rulesOn("node1", rules) },
+      at: 1,
+    });
+  }
+
   removeFault() {
+    this.listRules([]);
     this.nodes = Object.fromEntries(
       Object.entries(this.nodes).map(([id, node]) => [id, { ...node, commit_index: this.commit_index }]),
     );
@@ -219,14 +226,47 @@ describe("what a scenario counts", () => {
   it("excludes outdated data after the page has lost its server", async () => {
     stub.onFault = () => store.dispatch({ type: "stream", status: "reconnecting", at: Date.now() });
     const run = await runToTheEnd("slow-follower");
-    expect(run.verdict).toMatchObject({ outcome: "unexpected" });
+    expect(run.verdict).toMatchObject({ outcome: "inconclusive", message: "The page lost its node during the run." });
+  });
+
+  it.each(["slow-follower", "minority-partition", "leader-crash"])(
+    "is nothing if the fault of %s is healed early",
+    async (id) => {
+      void createRunner(store).run(scenario(id));
+      await vi.advanceTimersByTimeAsync(1_000);
+      stub.removeFault();
+      await vi.advanceTimersByTimeAsync(0);
+      const run = store.get().runs.latest[id];
+      expect(run?.verdict).toEqual({
+        outcome: "inconclusive",
+        message: expect.stringContaining("before its time"),
+        facts: [],
+      });
+      expect(run).not.toHaveProperty("healAt");
+    },
+  );
+
+  it.each([
+    ["the fault is healed before the nodes list it", [], "never listed"],
+    ["another fault appears", [{ id: "theirs", action: "drop" as const }], "Another fault"],
+  ])("is nothing if %s", async (_, rules, text) => {
+    vi.mocked(injectFault).mockImplementation(async () => (stub.listRules(rules), []));
+    const run = await runToTheEnd("slow-follower");
+    expect(run.verdict).toMatchObject({ outcome: "inconclusive", message: expect.stringContaining(text) });
+    expect(healAll).not.toHaveBeenCalled();
+  });
+
+  it("includes a fault whose node fails to report it for a moment", async () => {
+    const data = { peers: [{ node: "node3", rules: [], error: "no answer in time" }] };
+    stub.onFault = () => store.dispatch({ type: "frame", frame: { type: "chaos", timestamp: 1, data }, at: 1 });
+    expect((await runToTheEnd("slow-follower")).verdict).toMatchObject({ outcome: "passed" });
   });
 
   it("excludes writes that were committed after the fault had ended", async () => {
     const response = { data: undefined, node: "node1", status: 200, elapsedMs: 4, version: 1 };
     vi.mocked(putKey).mockImplementation(() => new Promise((resolve) => setTimeout(resolve, 1_500, response)));
     const run = await runToTheEnd("slow-follower");
-    expect(run.verdict).toMatchObject({ outcome: "unexpected", message: expect.stringContaining("The fault ended") });
+    expect(run.verdict).toMatchObject({ outcome: "inconclusive", message: expect.stringContaining("The fault ended") });
   });
 });
 
@@ -248,17 +288,21 @@ describe("on a cluster that serves clients, a scenario", () => {
 });
 
 describe("the keys of a scenario", () => {
-  it("are attached to a lease, which is revoked even after an error", async () => {
+  it("expire, and are deleted even after an error", async () => {
     vi.mocked(putKey).mockRejectedValueOnce(new RequestError("disk full", 507));
     await runToTheEnd("happy-path");
-    expect(putKey).toHaveBeenCalledWith("lab/7/1", "v1", expect.objectContaining({ lease: 7 }));
-    expect(revokeLease).toHaveBeenCalledExactlyOnceWith(7);
+    expect(putKey).toHaveBeenCalledWith(
+      expect.stringMatching(/^lab\/\w+\/1$/),
+      "v1",
+      expect.objectContaining({ ttl_ms: 60_000 }),
+    );
+    expect(deleteKeys).toHaveBeenCalledExactlyOnceWith([vi.mocked(putKey).mock.calls[0]![0]]);
   });
 
   it("are mentioned in the verdict if they could not be deleted", async () => {
-    vi.mocked(revokeLease).mockRejectedValueOnce(new RequestError("no leader", 503));
+    vi.mocked(deleteKeys).mockRejectedValueOnce(new RequestError("no leader", 503));
     const run = await runToTheEnd("happy-path");
-    expect(run.verdict?.message).toContain("could not be deleted (no leader). They expire after 60 s.");
+    expect(run.verdict?.message).toContain("not confirmed (no leader). They were set to expire after 60 s.");
   });
 });
 
@@ -282,7 +326,7 @@ describe("healing", () => {
     const run = await runToTheEnd("packet-loss");
     expect(run.verdict).toMatchObject({
       outcome: "failed",
-      message: "The scenario failed: disk full. All faults have been healed.",
+      message: "The scenario failed: disk full. All faults were healed.",
     });
     expect(healAll).toHaveBeenCalledTimes(1);
   });
@@ -298,7 +342,7 @@ describe("healing", () => {
     expect(healAll).toHaveBeenCalledTimes(1);
     expect(store.get().runs.latest["minority-partition"]?.verdict).toMatchObject({
       outcome: "cancelled",
-      message: "Cancelled. All faults have been healed.",
+      message: "Cancelled. All faults were healed.",
     });
     await vi.runAllTimersAsync();
     expect(healAll).toHaveBeenCalledTimes(1);
@@ -307,15 +351,24 @@ describe("healing", () => {
   it("happens even if the injection fails, because the fault may be in force anyway", async () => {
     vi.mocked(injectFault).mockRejectedValueOnce(new RequestError("no response within 15 s", 0));
     const run = await runToTheEnd("slow-follower");
-    expect(run.verdict).toMatchObject({ outcome: "failed" });
+    expect(run.verdict).toMatchObject({ outcome: "failed", message: expect.stringContaining("may still take effect") });
     expect(healAll).toHaveBeenCalledTimes(1);
+  });
+
+  it("is not mentioned after a refused injection, and neither are measurements", async () => {
+    vi.mocked(injectFault).mockRejectedValueOnce(new RequestError("switched off", 403));
+    const run = await runToTheEnd("leader-crash");
+    expect(run.verdict).toEqual({ outcome: "failed", message: "The scenario failed: switched off.", facts: [] });
+    expect(healAll).not.toHaveBeenCalled();
   });
 
   it("reports a node that does not respond", async () => {
     vi.mocked(putKey).mockRejectedValueOnce(new RequestError("disk full", 507));
-    vi.mocked(healAll).mockResolvedValue({ node1: "ok", node2: "ok", node3: "timeout" });
+    vi.mocked(healAll).mockRejectedValue(new Error("node3 is silent"));
     const run = await runToTheEnd("packet-loss");
-    expect(run.verdict?.message).toContain("Healing failed on node3. The fault expires on its own within 4 s.");
+    expect(run.verdict?.message).toContain(
+      "Healing was not confirmed (node3 is silent), so the fault was left to expire.",
+    );
   });
 });
 
@@ -323,7 +376,7 @@ describe("a scenario", () => {
   it("does not start while other faults are in force", async () => {
     store.dispatch({ type: "frame", frame: { type: "chaos", timestamp: 1, data: isolated("node2") }, at: 1 });
     const run = await runToTheEnd("slow-follower");
-    expect(run.verdict).toMatchObject({ outcome: "unexpected" });
+    expect(run.verdict).toMatchObject({ outcome: "inconclusive" });
     expect(run.verdict?.message).toContain("heal them first");
     expect(injectFault).not.toHaveBeenCalled();
     store.dispatch({ type: "frame", frame: { type: "chaos", timestamp: 1, data: rulesOn("node1", []) }, at: 1 });

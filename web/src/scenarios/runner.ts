@@ -1,8 +1,9 @@
 // Runs one scenario at a time, and removes its fault and its keys afterwards, even if the run fails or is cancelled.
 import type { Fault } from "@/api/chaos";
+import { isOutcomeUnknown } from "@/api/outcome";
 import { getErrorMessage } from "@/api/request";
 import { ScenarioExecution } from "@/scenarios/scenarioExecution";
-import { CancelledError, ConditionNotMetError, type ScenarioResult, type Scenario } from "@/scenarios/scenario";
+import { CancelledError, ConditionNotMetError, InconclusiveError, type Scenario } from "@/scenarios/scenario";
 import type { Recording } from "@/scenarios/recorder";
 import type { Fact, Outcome, Verdict } from "@/state/run";
 import type { AppStore } from "@/state/state";
@@ -41,27 +42,22 @@ export function createRunner(store: AppStore): ScenarioRunner {
 }
 
 async function executeScenario(scenario: Scenario, context: ScenarioExecution, signal: AbortSignal): Promise<Verdict> {
-  let verdict: Verdict;
-  try {
-    verdict = toVerdict(await scenario.run(context), context.recording);
-  } catch (error) {
-    verdict = errorToVerdict(error, signal, context.recording);
-  }
-  return { ...verdict, message: [verdict.message, ...(await context.cleanUp())].join(" ") };
+  const verdict = await scenario.run(context).then(
+    ({ passed, message, facts = [] }): Verdict => ({ outcome: passed ? "passed" : "unexpected", message, facts }),
+    (error: unknown) => errorToVerdict(error, signal),
+  );
+  const measured = verdict.outcome !== "inconclusive" && (!scenario.fault || context.faultConfirmed);
+  const facts = measured ? [...generalFacts(context.recording), ...verdict.facts] : [];
+  return { ...verdict, facts, message: [verdict.message, ...(await context.cleanUp())].join(" ") };
 }
 
-function toVerdict({ passed, message, facts = [] }: ScenarioResult, recording: Recording): Verdict {
-  return { outcome: passed ? "passed" : "unexpected", message, facts: [...generalFacts(recording), ...facts] };
-}
-
-function errorToVerdict(error: unknown, signal: AbortSignal, recording: Recording): Verdict {
-  const [outcome, message]: [Outcome, string] =
-    signal.aborted || error instanceof CancelledError
-      ? ["cancelled", "Cancelled."]
-      : error instanceof ConditionNotMetError
-        ? ["unexpected", `${error.message}.`]
-        : ["failed", `The scenario failed: ${getErrorMessage(error)}.`];
-  return { outcome, message, facts: generalFacts(recording) };
+function errorToVerdict(error: unknown, signal: AbortSignal): Verdict {
+  const verdict = (outcome: Outcome, text: string) => ({ outcome, message: `${text}.`, facts: [] });
+  if (signal.aborted || error instanceof CancelledError) return verdict("cancelled", "Cancelled");
+  if (error instanceof InconclusiveError) return verdict("inconclusive", error.message);
+  if (error instanceof ConditionNotMetError) return verdict("unexpected", error.message);
+  const what = isOutcomeUnknown(error) ? "stopped at a request that may still take effect" : "failed";
+  return verdict("failed", `The scenario ${what}: ${getErrorMessage(error)}`);
 }
 
 function generalFacts(recording: Recording): Fact[] {

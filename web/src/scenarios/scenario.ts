@@ -49,10 +49,11 @@ export interface ScenarioContext {
   // deadline passes first. After inject(), the deadline is the time at which the fault is scheduled to end.
   waitUntil<Result>(what: string, condition: (state: State) => Result | false | null | undefined): Promise<Result>;
   // Injects the scenario's fault as the next step, and returns the node that the fault targets. The nodes remove the
-  // fault after the auto-heal delay from the Settings tab.
+  // fault after the auto-heal delay from the Settings tab. If the fault ends sooner, or another one appears, the
+  // following calls reject with InconclusiveError, so a scenario never judges a run that it did not plan.
   inject(): Promise<string>;
   waitForAutoHeal(): Promise<void>;
-  // Writes a new key, which is deleted after the run. Rejects with ConditionNotMetError if the scenario's fault ends
+  // Writes a new key, which is deleted after the run. Rejects with InconclusiveError if the scenario's fault ends
   // before the write is committed.
   write(): Promise<ApiResponse<undefined>>;
 }
@@ -61,6 +62,12 @@ export class CancelledError extends Error {
   override readonly name = "CancelledError";
 }
 
+// The conditions of the experiment did not hold, so the run proves nothing about the cluster.
+export class InconclusiveError extends Error {
+  override readonly name = "InconclusiveError";
+}
+
+// The cluster did not behave as predicted.
 export class ConditionNotMetError extends Error {
   override readonly name = "ConditionNotMetError";
 }

@@ -1,11 +1,19 @@
 // Runs the steps of one scenario. The public methods are documented in scenario.ts.
 import { healAll, injectFault, type Fault } from "@/api/chaos";
+import { isOutcomeUnknown } from "@/api/outcome";
 import { getErrorMessage, type ApiResponse } from "@/api/request";
 import type { Cluster, ClusterNode } from "@/api/types";
 import { describeFault } from "@/scenarios/describeFault";
 import { plannedFault } from "@/scenarios/plannedFault";
 import { Recorder } from "@/scenarios/recorder";
-import { CancelledError, ConditionNotMetError, type ScenarioContext, type Scenario } from "@/scenarios/scenario";
+import {
+  CancelledError,
+  ConditionNotMetError,
+  InconclusiveError,
+  type NodeFault,
+  type ScenarioContext,
+  type Scenario,
+} from "@/scenarios/scenario";
 import { TemporaryKeys } from "@/scenarios/temporaryKeys";
 import { installedRules } from "@/state/links";
 import { currentHealth, mustConfirmFaults, type AppStore, type State } from "@/state/state";
@@ -14,18 +22,26 @@ import { currentHealth, mustConfirmFaults, type AppStore, type State } from "@/s
 const TIMEOUT_MS = 15_000;
 // How long a scenario waits for other faults to end. The page may still list a fault that was healed a moment ago.
 const FAULTS_CLEARED_TIMEOUT_MS = 3000;
+const NOT_SEEN = "The nodes never listed the fault, so it may have been removed at once";
 
 export class ScenarioExecution implements ScenarioContext {
   recording: Recorder;
+  // Whether a node has confirmed the scenario's fault.
+  faultConfirmed = false;
   readonly #store: AppStore;
   readonly #scenario: Scenario;
   readonly #signal: AbortSignal;
   readonly #confirmed: Fault | undefined;
   readonly #keys: TemporaryKeys;
   #step = -1;
-  // The time at which the nodes remove the scenario's fault; null until the scenario has injected a fault.
+  // The time at which the nodes remove the scenario's fault; null unless a fault is or may be in force.
   #faultEndsAt: number | null = null;
   #faultTimer: ReturnType<typeof setTimeout> | undefined;
+  #stopWatching: (() => void) | undefined;
+  // Whether the nodes' reports have listed the scenario's fault.
+  #faultSeen = false;
+  // Set once the faults in the cluster differ from the planned one.
+  #disturbance: InconclusiveError | undefined;
 
   constructor(store: AppStore, scenario: Scenario, signal: AbortSignal, confirmed?: Fault) {
     this.#store = store;
@@ -46,18 +62,18 @@ export class ScenarioExecution implements ScenarioContext {
 
   cluster(): Cluster {
     const { cluster } = this.state().clusterState;
-    if (!cluster) throw new ConditionNotMetError("There is no data from the cluster yet");
+    if (!cluster) throw new InconclusiveError("There is no data from the cluster yet");
     return cluster;
   }
 
   node(id: string): ClusterNode {
     const node = this.cluster().nodes.find((other) => other.id === id);
-    if (!node) throw new ConditionNotMetError(`${id} is not in the cluster`);
+    if (!node) throw new InconclusiveError(`${id} is not in the cluster`);
     return node;
   }
 
   async step<Result>(work: (note: (text: string) => void) => Promise<Result>): Promise<Result> {
-    this.#throwIfCancelled();
+    this.#throwIfStopped();
     const step = ++this.#step;
     const { id: scenario, title, steps } = this.#scenario;
     const dispatch = this.#store.dispatch;
@@ -79,11 +95,7 @@ export class ScenarioExecution implements ScenarioContext {
       "no other faults",
       ({ clusterState: { chaos } }) => installedRules(chaos).length === 0,
       FAULTS_CLEARED_TIMEOUT_MS,
-    ).catch((error: unknown) => {
-      throw error instanceof ConditionNotMetError
-        ? new ConditionNotMetError("Other faults are active: heal them first on the Chaos tab")
-        : error;
-    });
+    ).catch(notStarted("Other faults were active: heal them first on the Chaos tab"));
     // A scenario can run despite a warning, such as an expiring certificate, as long as every voter is available.
     return this.waitUntil("a healthy cluster with every node up", (state) => {
       const health = currentHealth(state);
@@ -91,7 +103,7 @@ export class ScenarioExecution implements ScenarioContext {
       if (!health || health.state === "critical" || health.leader_id !== cluster?.leader_id) return undefined;
       const allUp = health.nodes.every((node) => node.reachable && node.acknowledging);
       return allUp && health.voters_available === health.voters && leaderOf(cluster);
-    });
+    }).catch(notStarted("The scenario needs a healthy cluster with every node up, so it did not start"));
   }
 
   waitUntilConverged(): Promise<ClusterNode> {
@@ -124,14 +136,12 @@ export class ScenarioExecution implements ScenarioContext {
       };
       const cancelled = () => settle(() => reject(new CancelledError()));
       const check = () => {
+        if (this.#disturbance) return settle(() => reject(this.#disturbance));
         // While the event stream is lost, the page's state is outdated and proves nothing.
         const result = this.state().connection.status === "open" && condition(this.state());
         if (result) settle(() => resolve(result));
       };
-      const timer = setTimeout(
-        () => settle(() => reject(new ConditionNotMetError(`${(limitMs / 1000).toFixed(1)} s passed without ${what}`))),
-        limitMs,
-      );
+      const timer = setTimeout(() => settle(() => reject(this.#timeoutError(what, limitMs))), limitMs);
       const unsubscribe = this.#store.subscribe(check);
       this.#signal.addEventListener("abort", cancelled);
       if (this.#signal.aborted) cancelled();
@@ -142,18 +152,24 @@ export class ScenarioExecution implements ScenarioContext {
   inject(): Promise<string> {
     return this.step(async (note) => {
       const fault = plannedFault(this.#scenario, this.state());
-      if (!fault) throw new ConditionNotMetError("The cluster lacks a leader or a follower");
+      if (!fault) throw new InconclusiveError("The cluster lacks a leader or a follower");
       // Clients may have connected, or the leader may have changed, since the user started the scenario.
       const confirmed = this.#confirmed && describeFault(this.#confirmed) === describeFault(fault);
       if (!confirmed && mustConfirmFaults(this.state())) {
-        throw new ConditionNotMetError("The cluster has changed, so no fault was injected. Run the scenario again");
+        throw new InconclusiveError("The cluster has changed, so no fault was injected. Run the scenario again");
       }
       const for_ms = this.state().preferences.autoHealMs;
-      // The countdown starts before the request, because the fault may take effect even if injectFault() throws.
-      this.#beginFault(for_ms);
+      // The recording starts before the request, because the fault takes effect before the response arrives.
+      this.#beginFault(fault, for_ms);
       if (fault.kind === "isolate") this.recording.setIsolatedNode(fault.node);
-      const failed = await injectFault(fault, for_ms, this.#signal);
-      note(failed.length > 0 ? `${fault.node}; not installed on ${failed.join(", ")}` : fault.node);
+      const failed = await injectFault(fault, for_ms, this.#signal).catch((error: unknown) => {
+        if (!isOutcomeUnknown(error) && !this.#signal.aborted) this.#faultEndsAt = null;
+        throw error;
+      });
+      this.faultConfirmed = true;
+      if (!this.recording.stopped)
+        this.#store.dispatch({ type: "run_heals_at", scenario: this.#scenario.id, at: this.#faultEndsAt });
+      note(failed.length > 0 ? `${fault.node}; not confirmed by ${failed.join(", ")}` : fault.node);
       return fault.node;
     });
   }
@@ -164,33 +180,59 @@ export class ScenarioExecution implements ScenarioContext {
       ({ clusterState: { chaos } }) => this.recording.stopped && installedRules(chaos).length === 0,
       this.#faultLeftMs + TIMEOUT_MS,
     );
+    if (!this.#faultSeen) throw new InconclusiveError(NOT_SEEN);
   }
 
   async write(): Promise<ApiResponse<undefined>> {
-    this.#throwIfCancelled();
+    this.#throwIfStopped();
     const response = await this.#keys.write();
+    this.#throwIfStopped();
     if (this.#faultEndsAt !== null && this.#faultLeftMs === 0) {
-      throw new ConditionNotMetError(
+      throw new InconclusiveError(
         "The fault ended before the writes were committed, so they prove nothing. Raise the auto-heal delay in Settings",
       );
     }
     return response;
   }
 
-  // Deletes the scenario's keys. If the scenario's fault is still active, first heals all faults in the cluster,
-  // including those that others have injected. Returns sentences for the user.
+  // Deletes the scenario's keys. If the scenario's fault may still be active, first heals all faults in the cluster,
+  // unless somebody else has changed them. Returns sentences for the user.
   async cleanUp(): Promise<string[]> {
-    const active = this.#faultLeftMs > 0;
+    const active = this.#faultLeftMs > 0 && !this.#disturbance;
+    this.#stopWatching?.();
     this.#endFault();
     return [active ? await this.#heal() : undefined, await this.#keys.delete()].filter((text) => text !== undefined);
   }
 
-  #beginFault(for_ms: number): void {
+  #beginFault(fault: NodeFault, for_ms: number): void {
     this.recording.stop();
     this.recording = new Recorder(this.#store);
     this.#faultEndsAt = Date.now() + for_ms;
     this.#faultTimer = setTimeout(() => this.#endFault(), for_ms);
-    this.#store.dispatch({ type: "run_heals_at", scenario: this.#scenario.id, at: this.#faultEndsAt });
+    this.#stopWatching = this.#store.subscribe(() => this.#watch(fault));
+  }
+
+  // Compares the nodes' rules with the planned fault. The server derives a rule's id from the fault's kind and node.
+  #watch({ kind, node }: NodeFault): void {
+    const { chaos } = this.state().clusterState;
+    const rules = installedRules(chaos);
+    if (rules.some(({ id }) => id !== `${kind}-${node}-in` && id !== `${kind}-${node}-out`)) {
+      this.#disturbance ??= new InconclusiveError(
+        "Another fault was injected during the run, so both were left in place",
+      );
+    } else if (rules.length > 0) {
+      this.#faultSeen = true;
+    } else if (this.#faultSeen && this.#faultLeftMs > 0 && !chaos?.peers.some(({ error }) => error)) {
+      this.#disturbance ??= new InconclusiveError("The fault was removed before its time, so the run was stopped");
+    }
+  }
+
+  // A timeout is the cluster's failure only if the page has seen the cluster, and the fault in it.
+  #timeoutError(what: string, limitMs: number): Error {
+    if (this.state().connection.status !== "open")
+      return new InconclusiveError("The page lost its node during the run");
+    if (this.faultConfirmed && !this.#faultSeen) return new InconclusiveError(NOT_SEEN);
+    return new ConditionNotMetError(`${(limitMs / 1000).toFixed(1)} s passed without ${what}`);
   }
 
   #endFault(): void {
@@ -200,18 +242,25 @@ export class ScenarioExecution implements ScenarioContext {
   }
 
   async #heal(): Promise<string> {
-    const expiry = `The fault expires on its own within ${Math.ceil(this.#faultLeftMs / 1000)} s.`;
     try {
-      const failed = Object.entries(await healAll()).flatMap(([node, result]) => (result === "ok" ? [] : [node]));
-      return failed.length === 0 ? "All faults have been healed." : `Healing failed on ${failed.join(", ")}. ${expiry}`;
+      await healAll();
+      return "All faults were healed.";
     } catch (error) {
-      return `Healing failed (${getErrorMessage(error)}). ${expiry}`;
+      return `Healing was not confirmed (${getErrorMessage(error)}), so the fault was left to expire.`;
     }
   }
 
-  #throwIfCancelled(): void {
+  #throwIfStopped(): void {
     if (this.#signal.aborted) throw new CancelledError();
+    if (this.#disturbance) throw this.#disturbance;
   }
+}
+
+// Returns a handler for a wait that precedes the experiment. Its timeout says nothing about the prediction.
+function notStarted(why: string): (error: unknown) => never {
+  return (error) => {
+    throw error instanceof ConditionNotMetError ? new InconclusiveError(why) : error;
+  };
 }
 
 function leaderOf(cluster: Cluster): ClusterNode | undefined {

@@ -5,7 +5,7 @@ import type { Preferences } from "@/state/preferences";
 import type { RunAction } from "@/state/run";
 
 // The kinds of timeline events that the dashboard creates itself, instead of receiving them from the cluster.
-export type LocalKind = "scenario" | "scenario_step" | "kv" | "settings" | "stream";
+export type LocalKind = "scenario" | "scenario_step" | "kv" | "settings" | "chaos" | "members" | "stream";
 
 // All actions that change the page's state. Timestamps (`at`, in ms since 1970) are passed in, to keep reducers pure.
 export type Action =

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { initialClusterState, PULSE_LIFETIME_MS, reduceClusterState } from "@/state/clusterState";
 import type { Frame } from "@/api/types";
-import { cluster, health, isolated, status } from "@/test/fixtures";
+import { cluster, isolated, status } from "@/test/fixtures";
 
 const after = (frames: Frame[], at = 0) =>
   frames.reduce(
@@ -36,18 +36,6 @@ it("takes roles and terms only from a status, so that all nodes are shown at the
     { type: "node_down", timestamp: 1, node_id: "node1", data: { id: "node1" } },
   ]);
   expect(seen).toEqual(cluster(3));
-});
-
-it("counts a lease as a client, unless it has appeared without a client's request", () => {
-  const assessed = (timestamp: number, requests_last_minute: number, leases: number): Frame => {
-    const clients = { active: requests_last_minute + leases > 0, requests_last_minute, watchers: 0, leases };
-    return { type: "health", timestamp, data: health(3, { timestamp, clients }) };
-  };
-  const [idle, request, lease] = [assessed(1, 0, 0), assessed(2, 1, 1), assessed(3, 0, 1)];
-  expect(after([idle, lease]).hasClients).toBe(false);
-  expect(after([lease]).hasClients).toBe(true);
-  expect(after([idle, request, lease]).hasClients).toBe(true);
-  expect(reduceClusterState(after([idle]), { type: "frame", frame: lease, at: 90_000 }).hasClients).toBe(true);
 });
 
 it("ignores events before the first status frame", () => {

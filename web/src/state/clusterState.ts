@@ -23,8 +23,6 @@ export interface ClusterState {
   assessedAt: number;
   // True if status events keep arriving, but the server has stopped sending new assessments.
   assessmentOverdue: boolean;
-  // Whether the cluster serves clients other than dashboards.
-  hasClients: boolean;
 }
 
 export const initialClusterState: ClusterState = {
@@ -36,7 +34,6 @@ export const initialClusterState: ClusterState = {
   health: null,
   assessedAt: 0,
   assessmentOverdue: false,
-  hasClients: true,
 };
 
 // The page stops trusting a health assessment after this time. The server normally sends about two per second.
@@ -63,7 +60,6 @@ export function reduceClusterState(clusterState: ClusterState, action: Action): 
         health: frame.data,
         assessedAt: at,
         assessmentOverdue: false,
-        hasClients: hasClients(frame.data, clusterState, at),
       };
     case "chaos":
       return { ...clusterState, chaos: frame.data };
@@ -79,12 +75,6 @@ export function reduceClusterState(clusterState: ClusterState, action: Action): 
     default:
       return clusterState;
   }
-}
-
-// A client needs a request to get a lease. So a lease that has appeared without one belongs to a scenario.
-function hasClients({ clients }: Health, before: ClusterState, now: number): boolean {
-  const wasIdle = !before.hasClients && now - before.assessedAt <= ASSESSMENT_TIMEOUT_MS;
-  return wasIdle ? clients.requests_last_minute > 0 || clients.watchers > 0 : clients.active;
 }
 
 function withoutOld(traffic: TrafficFrame[], now: number): TrafficFrame[] {

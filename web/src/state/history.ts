@@ -6,7 +6,7 @@ export interface HistoryState {
   latest: History | null;
   // Why the latest request for the history failed; "" if that request succeeded.
   error: string;
-  // Whether the node refused that request, for example because of the user's token.
+  // Whether the node refused that request, for example because the user's token lacks a role.
   refused: boolean;
 }
 

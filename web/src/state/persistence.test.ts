@@ -33,6 +33,15 @@ it("restores preferences, the timeline and the latest runs", () => {
   expect(state.runs).toEqual(store.get().runs);
 });
 
+it("restores nothing of an earlier login", () => {
+  const store = createStore(reduce, initialState);
+  persist(store);
+  localStorage.setItem("raftly.login", '"another"');
+  store.dispatch({ type: "note", kind: "kv", at: 1, title: "PUT secret" });
+  vi.runAllTimers();
+  expect(restore()).toEqual(initialState);
+});
+
 it("does not report the end of the old page's event stream", () => {
   const store = createStore(reduce, initialState);
   persist(store);

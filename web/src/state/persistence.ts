@@ -1,5 +1,5 @@
 // Saves state in the browser, so that it survives a reload. Preferences are shared by all browser tabs. The timeline
-// and the scenario results are saved per tab.
+// and the scenario results are saved per tab, and belong to one login.
 import { PATH_PREFIX } from "@/api/pathPrefix";
 import type { Lanes } from "@/state/lanes";
 import { AUTO_HEAL_MS, defaultPreferences, type Preferences } from "@/state/preferences";
@@ -8,17 +8,34 @@ import { initialState, type AppStore, type State } from "@/state/state";
 import { TIMELINE_LIMIT, type Timeline } from "@/state/timeline";
 
 const PREFERENCES = "raftly.preferences";
+const LOGIN = `raftly.login${PATH_PREFIX}`;
 const SESSION = `raftly.tab${PATH_PREFIX}`;
 const WRITE_AFTER_MS = 250;
 
 interface Session {
+  login: string;
   timeline: Timeline;
   latest: Record<string, Run>;
   lanes: Lanes["runs"];
 }
 
+// Returns a text that all tabs share, and that changes whenever somebody logs in or out. It is no secret.
+export function readLogin(): string {
+  return read<string>(localStorage, LOGIN) ?? "";
+}
+
+export function writeLogin(login: string): void {
+  write(localStorage, LOGIN, login);
+}
+
+export function forgetTab(): void {
+  write(sessionStorage, SESSION, null);
+}
+
 export function restore(): State {
-  const session = read<Session>(sessionStorage, SESSION);
+  const stored = read<Session>(sessionStorage, SESSION);
+  // A tab that was closed or asleep has missed the logout.
+  const session = stored?.login === readLogin() ? stored : undefined;
   const runs = Object.values(session?.latest ?? {});
   const endedLanes = Object.entries(session?.lanes ?? {}).map(([id, { seen }]) => [id, { seen, until: 0 }] as const);
   return {
@@ -31,7 +48,9 @@ export function restore(): State {
 }
 
 // Keeps the browser's storage up to date with `store`. Saves shortly after each change, and when the page is closed.
-export function persist(store: AppStore): void {
+// Returns a function that stops this.
+export function persist(store: AppStore): () => void {
+  const login = readLogin();
   let saved: State = store.get();
   let timer: ReturnType<typeof setTimeout> | undefined;
   const save = () => {
@@ -40,14 +59,19 @@ export function persist(store: AppStore): void {
     const { preferences, timeline, runs, lanes } = store.get();
     if (preferences !== saved.preferences) write(localStorage, PREFERENCES, preferences);
     if (timeline !== saved.timeline || runs !== saved.runs || lanes.runs !== saved.lanes.runs) {
-      write(sessionStorage, SESSION, { timeline, latest: runs.latest, lanes: lanes.runs } satisfies Session);
+      write(sessionStorage, SESSION, { login, timeline, latest: runs.latest, lanes: lanes.runs } satisfies Session);
     }
     saved = store.get();
   };
-  store.subscribe(() => {
+  const unsubscribe = store.subscribe(() => {
     timer ??= setTimeout(save, WRITE_AFTER_MS);
   });
   window.addEventListener("pagehide", save);
+  return () => {
+    unsubscribe();
+    clearTimeout(timer);
+    window.removeEventListener("pagehide", save);
+  };
 }
 
 function validPreferences(stored: Partial<Preferences> | undefined): Preferences {
@@ -74,7 +98,7 @@ function endInterruptedRun({ healAt: _, ...run }: Run): Run {
     other === step ? { ...other, status: "failed" } : other,
   );
   const where = step ? ` during “${step.title}”` : "";
-  const message = `The page was closed or reloaded${where}. The scenario’s fault and keys expire on the servers.`;
+  const message = `The page was closed or reloaded${where}. The scenario’s fault and keys were left to expire on the servers.`;
   return { ...run, steps, verdict: { outcome: "cancelled", message, facts: [] } };
 }
 

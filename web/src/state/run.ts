@@ -1,8 +1,8 @@
 // Holds the progress of the running scenario, and the latest result of each scenario.
 
-// How a scenario ended. "unexpected" means that the cluster did not behave as predicted, and "failed" that an error
-// stopped the run.
-export type Outcome = "passed" | "unexpected" | "cancelled" | "failed";
+// How a scenario ended. "unexpected" means that the cluster did not behave as predicted, "inconclusive" that the run
+// proves nothing about the cluster, and "failed" that an error stopped the run.
+export type Outcome = "passed" | "unexpected" | "inconclusive" | "cancelled" | "failed";
 
 export interface Fact {
   label: string;

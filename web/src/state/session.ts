@@ -4,10 +4,14 @@ import type { Session } from "@/api/session";
 // The user's login state and roles; null if they are not known.
 export const SessionContext = createContext<Session | null>(null);
 
-// Returns a message that explains a disabled button if the user lacks `role`, and otherwise undefined. This is only for
+export type Role = Session["roles"][number];
+
+// Returns why the node would refuse an action that needs `roles`, or undefined if it would not. This is only for
 // display: the server enforces permissions itself.
-export function usePermissionError(role: Session["roles"][number]): string | undefined {
+export function usePermissionError(...roles: Role[]): string | undefined {
   const session = useContext(SessionContext);
-  if (!session?.required || session.roles.includes(role)) return undefined;
-  return `This requires the role ${role}. The token “${session.name}” has ${session.roles.join(" and ") || "none"}.`;
+  if (!session) return undefined;
+  if (roles.includes("chaos") && !session.chaos) return "Fault injection is switched off on this node (-chaos=false).";
+  const missing = session.required && roles.find((role) => !session.roles.includes(role));
+  return missing ? `This requires the role ${missing}, which the token “${session.name}” lacks.` : undefined;
 }

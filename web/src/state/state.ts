@@ -2,6 +2,7 @@ import type { Health, HealthState } from "@/api/health";
 import type { Action } from "@/state/actions";
 import { initialConnection, reduceConnection, type Connection } from "@/state/connection";
 import { initialClusterState, reduceClusterState, type ClusterState } from "@/state/clusterState";
+import { activeFaults } from "@/state/faults";
 import { initialHistory, reduceHistory, type HistoryState } from "@/state/history";
 import { emptyLanes, reduceLanes, type Lanes } from "@/state/lanes";
 import { installedRules } from "@/state/links";
@@ -76,5 +77,18 @@ export function shownHealth(state: State): ShownHealth {
 
 // Whether the user must confirm a fault. Without a current assessment, the page assumes that the cluster has clients.
 export function mustConfirmFaults(state: State): boolean {
-  return !currentHealth(state) || state.clusterState.hasClients;
+  return currentHealth(state)?.clients.active ?? true;
+}
+
+// Returns a text that changes whenever the connection, the leader, the members, the faults or the problems change.
+export function situationOf({ connection, clusterState: { cluster, health, members, chaos } }: State): string {
+  return JSON.stringify([
+    connection.status,
+    health?.leader_id,
+    health?.term,
+    cluster?.nodes.map(({ reachable }) => reachable),
+    members?.members.map(({ id, role, grpc, http }) => [id, role, grpc, http]),
+    activeFaults(chaos),
+    health?.problems.map(({ kind, node }) => [kind, node]),
+  ]);
 }

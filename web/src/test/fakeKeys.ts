@@ -91,9 +91,12 @@ export class FakeKeys {
     if (differs || (headers["If-None-Match"] === "*" && entry))
       return { status: 412, body: { error: "other version" } };
     if (init.method === "DELETE") return { status: 200, body: { version: this.delete(key) } };
-    const { value, add, lease } = JSON.parse(init.body as string) as { value?: string; add?: number; lease?: number };
+    const { value, add, lease, ttl_ms } = JSON.parse(init.body as string) as { value?: string } & Partial<
+      Record<"add" | "lease" | "ttl_ms", number>
+    >;
     const written = value ?? String(Number(entry?.value ?? 0) + add!);
     const version = this.put(key, written, lease);
+    if (ttl_ms !== undefined) this.entries.get(key)!.remaining_ms = ttl_ms;
     return { status: 200, body: this.dropsValues ? { version, value_dropped: true } : { value: written, version } };
   }
 

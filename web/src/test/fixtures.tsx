@@ -2,6 +2,7 @@
 import { act, render } from "@testing-library/react";
 import type { ReactElement } from "react";
 import type { Health, History, HistoryEvent, NodeHealth, Problem, Sample } from "@/api/health";
+import type { Session } from "@/api/session";
 import type { ChaosState, Cluster, ClusterNode, Frame, LogEntry, Member, Members, NodeLog, Rule } from "@/api/types";
 import { RunnerContext } from "@/scenarios/hooks";
 import type { ScenarioRunner } from "@/scenarios/runner";
@@ -138,13 +139,17 @@ export function history(events: HistoryEvent[], samples: Record<string, Sample[]
   return { timestamp: 1_000_000, window_ms: 900_000, sample_interval_ms: 5_000, events, nodes };
 }
 
+export function session(name: string, roles: Session["roles"], change: Partial<Session> = {}): Session {
+  return { required: true, name, roles, encrypted: true, chaos: true, peer_tls: true, ...change };
+}
+
 // Returns a store whose event stream is open.
 export function storeWith(clusterState: Partial<State["clusterState"]> = {}, rest: Partial<State> = {}): AppStore {
   return createStore(reduce, {
     ...initialState,
     connection: { ...initialState.connection, status: "open" },
     ...rest,
-    clusterState: { ...initialState.clusterState, hasClients: !!clusterState.health?.clients.active, ...clusterState },
+    clusterState: { ...initialState.clusterState, ...clusterState },
   });
 }
 

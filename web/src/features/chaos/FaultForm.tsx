@@ -1,10 +1,11 @@
 import { useState, type FormEvent } from "react";
 import { injectFault, type Fault } from "@/api/chaos";
-import { getErrorMessage } from "@/api/request";
+import { ActionMessage } from "@/components/ActionMessage";
 import { Button } from "@/components/Button";
 import { FaultConfirmation } from "@/components/FaultConfirmation";
 import { NodeSelect } from "@/components/NodeSelect";
 import { NumberField } from "@/components/NumberField";
+import { useAction } from "@/components/useAction";
 import {
   DELAY_MS,
   DURATION_S,
@@ -15,7 +16,7 @@ import {
   type Draft,
 } from "@/features/chaos/draft";
 import { LossSlider } from "@/features/chaos/LossSlider";
-import { describeConsequence } from "@/scenarios/describeFault";
+import { describeConsequence, describeFault } from "@/scenarios/describeFault";
 import { useSelector } from "@/state/hooks";
 import { currentHealth, mustConfirmFaults } from "@/state/state";
 
@@ -38,8 +39,7 @@ export function FaultForm({ kind, nodes, leader }: FaultFormProps) {
   const servedBy = useSelector((state) => state.connection.servedBy);
   const [unconfirmed, setUnconfirmed] = useState<Fault>();
   const [draft, setDraft] = useState<Draft>(initialDraft);
-  const [busy, setBusy] = useState(false);
-  const [problem, setProblem] = useState<string>();
+  const action = useAction("chaos", [kind, draft]);
   const change = (part: Partial<Draft>) => setDraft((before) => ({ ...before, ...part }));
   const chosen = withoutRemovedNodes(draft, nodes);
   // The node that serves this page is the last choice, because a fault there also hits the page's own requests.
@@ -49,18 +49,9 @@ export function FaultForm({ kind, nodes, leader }: FaultFormProps) {
   const other = chosen.other || targets.find((id) => id !== node)!;
   const forMs = Number(draft.seconds) * 1000;
 
-  const inject = async (confirmed: Fault) => {
-    setBusy(true);
-    setProblem(undefined);
-    try {
-      const failed = await injectFault(confirmed, forMs);
-      if (failed.length > 0) setProblem(`Not installed on ${failed.join(", ")}`);
-    } catch (error) {
-      setProblem(`Fault not injected: ${getErrorMessage(error)}`);
-    } finally {
-      setBusy(false);
-    }
-  };
+  // The list of active faults confirms the fault, and names the nodes that do not respond.
+  const inject = (confirmed: Fault) =>
+    action.run(describeFault(confirmed), async () => void (await injectFault(confirmed, forMs)));
 
   const submit = (event: FormEvent) => {
     event.preventDefault();
@@ -125,15 +116,16 @@ export function FaultForm({ kind, nodes, leader }: FaultFormProps) {
         <p className="text-xs wrap-anywhere text-muted">{describeConsequence(fault, health)}</p>
       )}
       <div className="flex items-center gap-3">
-        <Button type="submit" variant="danger" busy={busy} disabled={typeof fault === "string"}>
+        <Button
+          type="submit"
+          variant="danger"
+          busy={action.busy}
+          disabled={typeof fault === "string" || !!action.forbidden}
+        >
           {ACTIONS[kind]}
         </Button>
         {typeof fault === "string" && <p className="text-xs text-down">{fault}</p>}
-        {problem && (
-          <p role="alert" className="text-xs text-down">
-            {problem}
-          </p>
-        )}
+        <ActionMessage action={action} />
       </div>
       {unconfirmed && <FaultConfirmation fault={unconfirmed} forMs={forMs} onClose={close} />}
     </form>

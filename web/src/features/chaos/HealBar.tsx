@@ -1,9 +1,10 @@
+import { ActionMessage } from "@/components/ActionMessage";
 import { Button } from "@/components/Button";
 import { useHeal } from "@/features/chaos/useHeal";
 import { useActiveFaults } from "@/state/hooks";
 
 export function HealBar() {
-  const { busy, problem, heal } = useHeal();
+  const { action, heal } = useHeal();
   const count = useActiveFaults().length;
   return (
     <div>
@@ -11,15 +12,17 @@ export function HealBar() {
         <p className={count > 0 ? "font-medium text-down" : "text-muted"}>
           {count === 0 ? "No active faults." : `${count} ${count === 1 ? "fault is" : "faults are"} active.`}
         </p>
-        <Button variant={count > 0 ? "danger" : "plain"} busy={busy} onClick={() => void heal()}>
+        <Button
+          variant={count > 0 ? "danger" : "plain"}
+          busy={action.busy}
+          disabled={!!action.forbidden}
+          title={action.forbidden}
+          onClick={heal}
+        >
           Heal all
         </Button>
       </div>
-      {problem && (
-        <p role="alert" className="mt-1 text-xs text-down">
-          {problem}
-        </p>
-      )}
+      <ActionMessage action={action} explained />
     </div>
   );
 }

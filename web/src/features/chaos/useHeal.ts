@@ -1,24 +1,7 @@
-import { useState } from "react";
 import { healAll } from "@/api/chaos";
-import { getErrorMessage } from "@/api/request";
+import { useAction } from "@/components/useAction";
 
 export function useHeal() {
-  const [busy, setBusy] = useState(false);
-  const [problem, setProblem] = useState<string>();
-
-  const heal = async () => {
-    setBusy(true);
-    setProblem(undefined);
-    try {
-      const failed = Object.entries(await healAll()).filter(([, result]) => result !== "ok");
-      const detail = failed.map(([node, result]) => `${node}: ${result}`).join("; ");
-      if (detail) setProblem(`Not healed on ${detail}. A node that is down has lost its faults anyway.`);
-    } catch (error) {
-      setProblem(`Not healed: ${getErrorMessage(error)}`);
-    } finally {
-      setBusy(false);
-    }
-  };
-
-  return { busy, problem, heal };
+  const action = useAction("chaos");
+  return { action, heal: () => void action.run("Heal all faults", healAll) };
 }

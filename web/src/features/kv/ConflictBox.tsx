@@ -1,7 +1,6 @@
 import type { KeyEntry } from "@/api/keys";
 import { Button } from "@/components/Button";
-import { BinaryValue } from "@/features/kv/BinaryValue";
-import { PrintableText } from "@/features/kv/PrintableText";
+import { ValueView } from "@/features/kv/ValueView";
 
 interface ConflictBoxProps {
   // The key's current entry; null if the key does not exist.
@@ -21,24 +20,14 @@ export function ConflictBox({ now, overwrite, onOverwrite, onReload }: ConflictB
       {now ? (
         <>
           <p>
-            <b className="text-candidate">Conflict.</b> Another client wrote version {now.version}, so your change was
-            not saved. Value now:
+            <b className="text-candidate">Conflict.</b> Your change was not saved, because the key already had version{" "}
+            {now.version}, with this value:
           </p>
-          {now.value_base64 ? (
-            <BinaryValue name={now.key} base64={now.value_base64} />
-          ) : (
-            <pre
-              tabIndex={0}
-              aria-label="Current value"
-              className="max-h-32 overflow-y-auto font-mono break-all whitespace-pre-wrap"
-            >
-              {now.value ? <PrintableText text={now.value} lines /> : <i>empty value</i>}
-            </pre>
-          )}
+          <ValueView name={now.key} entry={now} />
         </>
       ) : (
         <p>
-          <b className="text-candidate">Conflict.</b> Another client deleted the key, so your change was not saved.
+          <b className="text-candidate">Conflict.</b> Your change was not saved, because the key no longer existed.
         </p>
       )}
       <div className="flex flex-wrap gap-2">

@@ -1,5 +1,6 @@
 import { useId, useState, type FormEvent } from "react";
 import { formatBytes } from "@/components/bytes";
+import { ActionMessage } from "@/components/ActionMessage";
 import { Button } from "@/components/Button";
 import { BinaryValue } from "@/features/kv/BinaryValue";
 import { ConflictBox } from "@/features/kv/ConflictBox";
@@ -13,15 +14,7 @@ import { PrintableText } from "@/features/kv/PrintableText";
 // Matches integers. The "Add" button appears only for such values, because the server cannot increment anything else.
 const NUMBER = /^-?\d{1,19}$/;
 
-export function KeyDetails({
-  row,
-  permissionError,
-  actions,
-}: {
-  row: Row;
-  permissionError: string | undefined;
-  actions: RowActions;
-}) {
+export function KeyDetails({ row, actions }: { row: Row; actions: RowActions }) {
   const writing = useWrite(actions.applyLocalChange);
   // The key's version when the user clicked Delete; set while the page asks for confirmation. Only this version is
   // deleted, so a value that another client writes in the meantime is not lost.
@@ -59,8 +52,8 @@ export function KeyDetails({
       <div className="flex flex-wrap items-center gap-2">
         {!value_base64 && (
           <Button
-            disabled={permissionError !== undefined || writing.busy}
-            title={permissionError}
+            disabled={!!writing.forbidden || writing.busy}
+            title={writing.forbidden}
             onClick={() => actions.edit(row)}
           >
             Edit
@@ -68,7 +61,7 @@ export function KeyDetails({
         )}
         {NUMBER.test(value) && (
           <AddForm
-            disabled={permissionError !== undefined || writing.busy}
+            disabled={!!writing.forbidden || writing.busy}
             onAdd={(amount) => void writing.send({ op: "add", key, amount })}
           />
         )}
@@ -76,8 +69,8 @@ export function KeyDetails({
         <Button
           variant={versionToDelete === undefined ? "danger" : "plain"}
           busy={writing.busy}
-          disabled={permissionError !== undefined}
-          title={permissionError}
+          disabled={!!writing.forbidden}
+          title={writing.forbidden}
           onClick={() => setVersionToDelete(versionToDelete === undefined ? version : undefined)}
         >
           {versionToDelete === undefined ? "Delete…" : "Cancel"}
@@ -89,11 +82,7 @@ export function KeyDetails({
         )}
         <KeyLifetime name={key} version={version} />
       </div>
-      {writing.problem && (
-        <p role="alert" className="text-down">
-          {writing.problem}
-        </p>
-      )}
+      <ActionMessage action={writing} explained />
       {writing.conflict !== undefined && (
         <ConflictBox
           now={writing.conflict}

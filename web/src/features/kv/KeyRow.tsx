@@ -17,14 +17,13 @@ interface KeyRowProps {
   expanded: boolean;
   // This row's entry as it was when the user began to edit it; undefined if the row is not being edited.
   edited: KeyEntry | undefined;
-  permissionError: string | undefined;
   actions: RowActions;
 }
 
 // Maximum number of characters that a row shows of the key, and of the value.
 const MAX_SHOWN_CHARS = 160;
 
-export const KeyRow = memo(function KeyRow({ row, gone, expanded, edited, permissionError, actions }: KeyRowProps) {
+export const KeyRow = memo(function KeyRow({ row, gone, expanded, edited, actions }: KeyRowProps) {
   const item = useRef<HTMLLIElement>(null);
   useEffect(() => {
     if (expanded) item.current?.scrollIntoView?.({ block: "nearest" });
@@ -78,7 +77,7 @@ export const KeyRow = memo(function KeyRow({ row, gone, expanded, edited, permis
           {edited ? (
             <ValueForm key={edited.version} base={edited} latestVersion={gone ? 0 : row.version} actions={actions} />
           ) : (
-            <KeyDetails row={row} permissionError={permissionError} actions={actions} />
+            <KeyDetails row={row} actions={actions} />
           )}
         </div>
       )}

@@ -4,14 +4,14 @@ import type { Session } from "@/api/session";
 import { KeysPanel } from "@/features/kv/KeysPanel";
 import { SessionContext } from "@/state/session";
 import { FakeKeys } from "@/test/fakeKeys";
-import { renderWith } from "@/test/fixtures";
+import { renderWith, session } from "@/test/fixtures";
 
 let server: FakeKeys;
 beforeEach(() => void (server = new FakeKeys({ "a/1": "one", "a/2": "2", b: "" })));
 
-async function show(session: Session | null = null) {
+async function show(user: Session | null = null) {
   const view = renderWith(
-    <SessionContext.Provider value={session}>
+    <SessionContext.Provider value={user}>
       <KeysPanel active />
     </SessionContext.Provider>,
   );
@@ -54,11 +54,11 @@ it("overwrites only the version that was opened", async () => {
   press("Edit");
   type("New value (replaces version 1)", "mine");
   act(() => void server.put("a/1", "theirs"));
-  await within(row).findByText("Another client has written version 4.");
-  expect(within(row).getByRole("textbox")).toHaveValue("mine");
+  await within(row).findByText("This key has changed to version 4.");
+  expect(within(row).getByLabelText(/New value/)).toHaveValue("mine");
   press("Save");
   const conflict = await screen.findByRole("alert");
-  expect(conflict).toHaveTextContent("Another client wrote version 4, so your change was not saved. Value now:theirs");
+  expect(conflict).toHaveTextContent("not saved, because the key already had version 4, with this value:theirs");
   expect(server.requests.find(({ what }) => what.startsWith("PUT"))?.headers["If-Match"]).toBe('"1"');
   press("Overwrite version 4");
   await waitFor(() => expect(row).toHaveTextContent("a/1mineversion v5"));
@@ -70,7 +70,7 @@ it("keeps the edited value if another client deletes the key", async () => {
   const row = open("a/1");
   press("Edit");
   act(() => void server.delete("a/1"));
-  await within(row).findByText("Another client has deleted this key.");
+  await within(row).findByText("This key no longer exists.");
   press("Cancel");
   await waitFor(() => expect(rows()).toHaveLength(2));
 });
@@ -167,10 +167,36 @@ it("warns that an expired key becomes permanent if it is created again", async (
   await show();
   open("b");
   press("Edit");
-  await screen.findByText(/This key expires/);
+  await screen.findByText(/empty: keep the remaining time/);
   act(() => void server.delete("b"));
-  await screen.findByText(/If you create it again, it will not expire/);
-  expect(screen.queryByText(/This key expires|Another client/)).toBeNull();
+  await screen.findByText("empty: never expires");
+  expect(screen.queryByText(/keep the remaining time/)).toBeNull();
+});
+
+it("creates a key with a time to live, but not with an invalid one", async () => {
+  await show();
+  press("New key…");
+  type("New key", "c");
+  type("Time to live (s)", "1h");
+  expect(screen.getByRole("button", { name: "Create" })).toBeDisabled();
+  type("Time to live (s)", "90");
+  press("Create");
+  await waitFor(() => expect(server.entries.get("c")?.remaining_ms).toBe(90_000));
+});
+
+it.each([
+  ["", 5_000],
+  ["60", 60_000],
+  ["0", undefined],
+])("saves an expiring key with the time to live %j", async (text, remaining_ms) => {
+  server.entries.get("b")!.remaining_ms = 5_000;
+  await show();
+  open("b");
+  press("Edit");
+  type("Time to live (s)", text);
+  press("Save");
+  await waitFor(() => expect(server.entries.get("b")?.version).toBe(4));
+  expect(server.entries.get("b")?.remaining_ms).toBe(remaining_ms);
 });
 
 it("deletes only after confirmation", async () => {
@@ -202,12 +228,12 @@ it("creates a key, and reports if it is not in the list", async () => {
 });
 
 it("disables changes that the session does not permit, and says why", async () => {
-  await show({ required: true, name: "eve", roles: ["read", "chaos"], encrypted: true });
+  await show(session("eve", ["read", "chaos"]));
   open("a/2");
   for (const name of ["New key…", "Edit", "Add", "Delete…"]) {
     expect(screen.getByRole("button", { name })).toBeDisabled();
   }
   expect(screen.getByRole("button", { name: "New key…" })).toHaveAccessibleDescription(
-    "This requires the role write. The token “eve” has read and chaos.",
+    "This requires the role write, which the token “eve” lacks.",
   );
 });

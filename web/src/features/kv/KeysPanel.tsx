@@ -76,7 +76,7 @@ export function KeysPanel({ active }: { active: boolean }) {
         </p>
       )}
       {creating && <NewKeyForm prefix={prefix} applyLocalChange={applyLocalChange} onClose={created} />}
-      {unlistedKey !== undefined && (
+      {unlistedKey !== undefined && !isListed(unlistedKey) && (
         <p role="status" className="text-xs break-words text-leader">
           <PrintableText text={shorten(unlistedKey, 60)} /> was created, but is not in the list below.
         </p>
@@ -96,7 +96,6 @@ export function KeysPanel({ active }: { active: boolean }) {
               gone={row.key === edited?.key && isListed(row.key) && !watchedKeys.list.rows.includes(row)}
               expanded={row.key === open}
               edited={row.key === open && row.key === edited?.key ? edited : undefined}
-              permissionError={permissionError}
               actions={actions}
             />
           ))}

@@ -1,10 +1,13 @@
-import type { FormEvent } from "react";
+import { useState, type FormEvent } from "react";
 import type { KeyChange } from "@/api/watch";
+import { ActionMessage } from "@/components/ActionMessage";
 import { Button } from "@/components/Button";
 import { TextField } from "@/components/TextField";
 import { ConflictBox } from "@/features/kv/ConflictBox";
 import { EscapesChoice } from "@/features/kv/EscapesChoice";
 import { MAX_KEY_BYTES, validateKey, byteLength } from "@/features/kv/key";
+import { parseTtl } from "@/features/kv/ttl";
+import { TtlField } from "@/features/kv/TtlField";
 import { useEscapes } from "@/features/kv/useEscapes";
 import { useWrite } from "@/features/kv/useWrite";
 
@@ -22,12 +25,14 @@ export function NewKeyForm({ prefix, applyLocalChange, onClose }: NewKeyFormProp
   const { texts, plain, setText, choice } = useEscapes({ key: prefix, value: "" });
   const key = plain("key");
   const value = plain("value");
+  const [ttl, setTtl] = useState("");
+  const ttl_ms = parseTtl(ttl) ?? 0;
   const wrong = key === undefined || value === undefined;
   const problem = wrong ? "Invalid escape: write \\\\ for a backslash" : validateKey(key);
 
   const save = async (expectedVersion: number) => {
-    if (wrong || problem) return;
-    if (await writing.send({ op: "put", key, value, expectedVersion })) onClose(key);
+    if (wrong || problem || Number.isNaN(ttl_ms)) return;
+    if (await writing.send({ op: "put", key, value, expectedVersion, ttl_ms })) onClose(key);
   };
   const submit = (event: FormEvent) => {
     event.preventDefault();
@@ -58,16 +63,18 @@ export function NewKeyForm({ prefix, applyLocalChange, onClose }: NewKeyFormProp
       />
       <TextField label="Initial value" text={texts.value} onChange={change("value")} multiline />
       <EscapesChoice {...choice} />
-      {writing.problem && (
-        <p role="alert" className="text-down">
-          {writing.problem}
-        </p>
-      )}
+      <TtlField text={ttl} onChange={setTtl} />
+      <ActionMessage action={writing} explained />
       {writing.conflict !== undefined ? (
         <ConflictBox now={writing.conflict} onOverwrite={(version) => void save(version)} onReload={reload} />
       ) : (
         <div className="flex flex-wrap items-center gap-2">
-          <Button type="submit" variant="primary" busy={writing.busy} disabled={problem !== undefined}>
+          <Button
+            type="submit"
+            variant="primary"
+            busy={writing.busy}
+            disabled={problem !== undefined || Number.isNaN(ttl_ms) || !!writing.forbidden}
+          >
             Create
           </Button>
           <Button disabled={writing.busy} onClick={() => onClose()}>

@@ -3,9 +3,12 @@ import { Button } from "@/components/Button";
 import { SegmentedControl } from "@/components/SegmentedControl";
 import { TextField } from "@/components/TextField";
 import type { Consistency } from "@/api/keys";
+import { keyLabel } from "@/features/kv/escapes";
 import { validateKey, byteLength, MAX_KEY_BYTES } from "@/features/kv/key";
 import { perform, type Operation, type OperationResult } from "@/features/kv/operation";
 import { ResultList } from "@/features/kv/ResultList";
+import { parseTtl } from "@/features/kv/ttl";
+import { TtlField } from "@/features/kv/TtlField";
 import { useDispatch } from "@/state/hooks";
 import { usePermissionError } from "@/state/session";
 
@@ -21,6 +24,8 @@ export function OperationForm({ kind }: { kind: Operation["kind"] }) {
   const dispatch = useDispatch();
   const [key, setKey] = useState("hello");
   const [value, setValue] = useState("world");
+  const [ttl, setTtl] = useState("");
+  const ttl_ms = kind === "put" ? parseTtl(ttl) : undefined;
   const [consistency, setConsistency] = useState<Consistency>("linearizable");
   const [busy, setBusy] = useState(false);
   const [results, setResults] = useState<OperationResult[]>([]);
@@ -30,19 +35,25 @@ export function OperationForm({ kind }: { kind: Operation["kind"] }) {
   const submit = async (event: FormEvent) => {
     event.preventDefault();
     setBusy(true);
-    const result = await perform({ kind, key, value, consistency });
+    const result = await perform({ kind, key, value, ttl_ms: ttl_ms || undefined, consistency });
     setBusy(false);
     setResults((before) => [result, ...before].slice(0, MAX_RESULTS));
     if (kind !== "get") dispatch({ type: "write", at: Date.now(), elapsedMs: result.elapsedMs, status: result.status });
     const detail = `${result.status || "no response"}${result.node && ` from ${result.node}`} in ${Math.round(result.elapsedMs)} ms`;
-    dispatch({ type: "note", kind: "kv", at: Date.now(), title: `${kind.toUpperCase()} ${key.slice(0, 80)}`, detail });
+    dispatch({ type: "note", kind: "kv", at: Date.now(), title: `${kind.toUpperCase()} ${keyLabel(key)}`, detail });
   };
 
   return (
     <>
       <form onSubmit={(event) => void submit(event)} className="space-y-2.5">
         <TextField label="Key" text={key} onChange={setKey} hint={`${byteLength(key)} of ${MAX_KEY_BYTES} bytes`} />
-        {kind === "put" && <TextField label="Value" text={value} onChange={setValue} multiline />}
+        {kind === "put" && (
+          <>
+            <TextField label="Value" text={value} onChange={setValue} multiline />
+            <TtlField text={ttl} onChange={setTtl} />
+            <p className="text-xs text-muted">PUT replaces the key’s earlier time to live or lease.</p>
+          </>
+        )}
         {kind === "get" && (
           <SegmentedControl
             label="Consistency"
@@ -56,7 +67,7 @@ export function OperationForm({ kind }: { kind: Operation["kind"] }) {
             type="submit"
             variant="primary"
             busy={busy}
-            disabled={problem !== undefined || permissionError !== undefined}
+            disabled={problem !== undefined || permissionError !== undefined || Number.isNaN(ttl_ms)}
           >
             {kind.toUpperCase()}
           </Button>

@@ -1,7 +1,8 @@
 import { classNames } from "@/components/classNames";
 import { CutOffNote } from "@/components/CutOffNote";
-import { BinaryValue } from "@/features/kv/BinaryValue";
 import { describeRouting, type OperationResult } from "@/features/kv/operation";
+import { PrintableText } from "@/features/kv/PrintableText";
+import { ValueView } from "@/features/kv/ValueView";
 import { useSelector } from "@/state/hooks";
 
 export function ResultList({ results }: { results: readonly OperationResult[] }) {
@@ -22,31 +23,30 @@ const STYLES = {
   bad: { box: "border-down bg-down/10", code: "text-down" },
 };
 
-// Maximum number of characters of a value that are shown. A value may be 1 MiB long.
-const MAX_SHOWN_CHARS = 1_000;
-
 interface ResultProps {
   result: OperationResult;
   route: string;
   newest: boolean;
 }
 
-function Result({ result: { operation, status, elapsedMs, text, value_base64 }, route, newest }: ResultProps) {
+function Result({ result: { operation, status, elapsedMs, text, found, expiry }, route, newest }: ResultProps) {
   const style = STYLES[status === 404 ? "absent" : status >= 200 && status < 300 ? "good" : "bad"];
   return (
     <li data-status={status} className={classNames("rounded-md border px-2.5 py-1.5", style.box)}>
       <div className="flex items-baseline justify-between gap-2">
-        <span className="truncate font-mono font-medium" title={operation.key}>
-          {operation.kind.toUpperCase()} {operation.key}
+        <span className="overflow-hidden font-mono font-medium text-ellipsis whitespace-pre" title={operation.key}>
+          {operation.kind.toUpperCase()} <PrintableText text={operation.key} />
         </span>
         <span className={classNames("shrink-0 font-mono text-xs", style.code)}>
           {status || "no response"} · {elapsedMs.toFixed(1)} ms
         </span>
       </div>
-      <p className="line-clamp-3 font-mono break-words" title={text.slice(0, MAX_SHOWN_CHARS)}>
-        {status === 404 ? "Key not found." : text.slice(0, MAX_SHOWN_CHARS)}
-      </p>
-      {value_base64 && <BinaryValue name={operation.key} base64={value_base64} />}
+      {found ? (
+        <ValueView name={operation.key} entry={found} />
+      ) : (
+        <p className="font-mono break-words">{status === 404 ? "Key not found." : text}</p>
+      )}
+      {expiry && <p className="text-xs text-muted">{found && text ? `${text} · ${expiry}` : expiry}</p>}
       <p className="text-xs text-muted">{route}</p>
       {newest && status >= 500 && <CutOffNote />}
     </li>

@@ -1,10 +1,13 @@
-import type { FormEvent } from "react";
+import { useState, type FormEvent } from "react";
 import type { KeyEntry } from "@/api/keys";
+import { ActionMessage } from "@/components/ActionMessage";
 import { Button } from "@/components/Button";
 import { TextField } from "@/components/TextField";
 import { ConflictBox } from "@/features/kv/ConflictBox";
 import { EscapesChoice } from "@/features/kv/EscapesChoice";
 import type { RowActions } from "@/features/kv/rowActions";
+import { parseTtl } from "@/features/kv/ttl";
+import { TtlField } from "@/features/kv/TtlField";
 import { useEscapes } from "@/features/kv/useEscapes";
 import { useLifetime } from "@/features/kv/useLifetime";
 import { useWrite } from "@/features/kv/useWrite";
@@ -21,15 +24,23 @@ export function ValueForm({ base, latestVersion, actions }: ValueFormProps) {
   const writing = useWrite(actions.applyLocalChange);
   const { texts, plain, setText, choice } = useEscapes({ value: base.value ?? "" });
   const value = plain("value");
-  const expires = useLifetime(base.key, latestVersion).expiresAt !== undefined;
+  const [ttl, setTtl] = useState("");
+  const ttl_ms = parseTtl(ttl);
+  const valid = value !== undefined && !Number.isNaN(ttl_ms);
+  const { lease, expiresAt } = useLifetime(base.key, latestVersion);
   const gone = latestVersion === 0;
+  const kept = gone
+    ? undefined
+    : lease !== undefined
+      ? `lease ${lease}`
+      : expiresAt !== undefined && "the remaining time";
   const newer = gone
-    ? !expires && "Another client has deleted this key."
-    : latestVersion > base.version && `Another client has written version ${latestVersion}.`;
+    ? "This key no longer exists."
+    : latestVersion > base.version && `This key has changed to version ${latestVersion}.`;
 
   const save = async (expectedVersion: number) => {
-    if (value === undefined) return;
-    if (await writing.send({ op: "put", key: base.key, value, expectedVersion })) actions.edit(undefined);
+    if (!valid) return;
+    if (await writing.send({ op: "put", key: base.key, value, expectedVersion, ttl_ms })) actions.edit(undefined);
   };
   const submit = (event: FormEvent) => {
     event.preventDefault();
@@ -53,24 +64,18 @@ export function ValueForm({ base, latestVersion, actions }: ValueFormProps) {
       />
       <EscapesChoice {...choice} />
       {value === undefined && <p className="text-xs text-down">Invalid escape: write \\ for a backslash</p>}
-      {expires && (
-        <p className="text-xs text-candidate">
-          {gone
-            ? "This key has expired or was deleted. If you create it again, it will not expire."
-            : "This key expires. Saving keeps its remaining time."}
-        </p>
-      )}
+      <TtlField
+        text={ttl}
+        onChange={setTtl}
+        hint={gone ? undefined : `empty: keep ${kept || "as it is"}; 0: never expires`}
+      />
       {newer && !writing.busy && writing.conflict === undefined && <p className="text-xs text-candidate">{newer}</p>}
-      {writing.problem && (
-        <p role="alert" className="text-down">
-          {writing.problem}
-        </p>
-      )}
+      <ActionMessage action={writing} explained />
       {writing.conflict !== undefined ? (
         <ConflictBox now={writing.conflict} onOverwrite={(version) => void save(version)} onReload={reload} />
       ) : (
         <div className="flex flex-wrap gap-2">
-          <Button type="submit" variant="primary" busy={writing.busy} disabled={value === undefined}>
+          <Button type="submit" variant="primary" busy={writing.busy} disabled={!valid || !!writing.forbidden}>
             Save
           </Button>
           <Button disabled={writing.busy} onClick={() => actions.edit(undefined)}>

@@ -42,3 +42,7 @@ it("replaces only invisible characters", () => {
   expect(partsOf("a\r\n\tb\\n\0\n", true).map(({ text }) => text)).toEqual(["a\r\n\tb\\n", "\\0", "\n"]);
   expect(partsOf("")).toEqual([]);
 });
+
+it("shows a space at either end of a key, but not within it", () => {
+  expect(partsOf(" a b ").map(({ text }) => text)).toEqual(["\\u{20}", "a b", "\\u{20}"]);
+});

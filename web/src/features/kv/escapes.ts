@@ -11,15 +11,23 @@ export interface Part {
   hidden: boolean;
 }
 
-// With `keepLayout`, line breaks and tabs do not count as invisible.
+// With `keepLayout`, line breaks and tabs do not count as invisible. Without it, spaces at either end do.
 export function partsOf(text: string, keepLayout = false): Part[] {
-  const except = keepLayout ? "(?!\\r?\\n|\\t)" : "";
+  const except = keepLayout ? "(?!\\r?\\n|\\t)" : "^\\p{Zs}|\\p{Zs}$|";
   return text
     .split(new RegExp(`((?:${except}${HIDDEN.source})+)`, "u"))
     .map((part, i) =>
       i % 2 === 1 ? { text: [...part].map(nameOf).join(""), hidden: true } : { text: part, hidden: false },
     )
     .filter((part) => part.text !== "");
+}
+
+// Returns the start of a key as plain text, with escapes for its invisible characters.
+export function keyLabel(key: string): string {
+  return partsOf(key)
+    .map(({ text }) => text)
+    .join("")
+    .slice(0, 80);
 }
 
 function nameOf(character: string): string {

@@ -9,7 +9,7 @@ const answer = (status: number, body: unknown, node = "node2") =>
 
 it("reads a value", async () => {
   answer(200, { key: "k", value: "v" });
-  expect(await perform(get)).toMatchObject({ status: 200, node: "node2", text: "v" });
+  expect(await perform(get)).toMatchObject({ status: 200, node: "node2", found: { value: "v" } });
 });
 
 it("returns an error as a result", async () => {
@@ -19,7 +19,7 @@ it("returns an error as a result", async () => {
   expect(await perform({ ...get, kind: "delete" })).toMatchObject({
     status: 0,
     node: "",
-    text: "the node cannot be reached",
+    text: "Outcome unknown: the node cannot be reached",
   });
 });
 

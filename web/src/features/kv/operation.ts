@@ -1,10 +1,17 @@
 import { deleteKey, getKey, putKey, type Consistency } from "@/api/keys";
+import { isOutcomeUnknown, reportFailure } from "@/api/outcome";
 import { getErrorMessage, RequestError } from "@/api/request";
+import type { ResponseOf } from "@/api/types";
+import { formatBytes } from "@/components/bytes";
+import { formatDuration } from "@/components/time";
+import { byteLength } from "@/features/kv/key";
 
 export interface Operation {
   kind: "put" | "get" | "delete";
   key: string;
   value: string;
+  // The time to live of a put. Without it, the key never expires.
+  ttl_ms?: number | undefined;
   // Whether the node may return an outdated value; used only for a get.
   consistency: Consistency;
 }
@@ -16,34 +23,44 @@ export interface OperationResult {
   // The node that responded; "" if there was no response.
   node: string;
   elapsedMs: number;
-  // The value that was read, a confirmation, or an error message.
+  // A confirmation, an error message, or the size of the value that was read.
   text: string;
-  // Set instead of `text` if the value that was read is not UTF-8.
-  value_base64?: string | undefined;
+  // What a get has read.
+  found?: ResponseOf<"getKey">;
+  // Describes when the key that was read or written goes away.
+  expiry?: string;
 }
 
 // Sends the operation. Returns errors as results, and never throws.
 export async function perform(operation: Operation): Promise<OperationResult> {
   try {
-    const { status, node, elapsedMs, text, value_base64 } = await send(operation);
-    return { operation, status, node, elapsedMs, text, value_base64 };
+    return { operation, ...(await send(operation)) };
   } catch (error) {
     const { status, node, elapsedMs } = error instanceof RequestError ? error : new RequestError("", 0);
-    return { operation, status, node, elapsedMs, text: getErrorMessage(error) };
+    const unknown = operation.kind !== "get" && isOutcomeUnknown(error);
+    return { operation, status, node, elapsedMs, text: unknown ? reportFailure(error).text : getErrorMessage(error) };
   }
 }
 
-async function send({ kind, key, value, consistency }: Operation): Promise<Omit<OperationResult, "operation">> {
+async function send({ kind, key, value, ttl_ms, consistency }: Operation): Promise<Omit<OperationResult, "operation">> {
   switch (kind) {
-    case "put":
-      return { ...(await putKey(key, value)), text: "committed and applied" };
+    case "put": {
+      const expiry = `Written ${ttl_ms ? `with a time to live of ${formatDuration(ttl_ms)}` : "without a time to live"}`;
+      return { ...(await putKey(key, value, { ttl_ms })), text: "committed and applied", expiry };
+    }
     case "get": {
-      const answer = await getKey(key, consistency);
-      return { ...answer, text: answer.data.value ?? "", value_base64: answer.data.value_base64 };
+      const { data: found, ...response } = await getKey(key, consistency);
+      const text = found.value === undefined ? "" : formatBytes(byteLength(found.value));
+      return { ...response, text, found, expiry: describeExpiry(found) };
     }
     case "delete":
       return { ...(await deleteKey(key)), text: "deleted" };
   }
+}
+
+function describeExpiry({ lease, remaining_ms }: ResponseOf<"getKey">): string {
+  if (lease !== undefined) return `Was attached to lease ${lease}`;
+  return remaining_ms === undefined ? "Had no time to live" : `Had ${formatDuration(remaining_ms)} left to live`;
 }
 
 // Describes which node handled the request. `servedBy` is the node to which the page sent it.

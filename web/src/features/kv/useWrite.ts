@@ -1,23 +1,16 @@
 import { useRef, useState } from "react";
 import { getKey, type KeyEntry } from "@/api/keys";
+import { isOutcomeUnknown, UnknownOutcomeError } from "@/api/outcome";
 import { getErrorMessage, RequestError } from "@/api/request";
 import type { KeyChange } from "@/api/watch";
-import {
-  isOutcomeUnknown,
-  newIdempotencyKey,
-  rejectsOnlyThisAttempt,
-  withCurrentExpiry,
-  write,
-  type Write,
-} from "@/api/writes";
+import { newIdempotencyKey, rejectsOnlyThisAttempt, withCurrentExpiry, write, type Write } from "@/api/writes";
+import { useAction, type UserAction } from "@/components/useAction";
+import { keyLabel } from "@/features/kv/escapes";
 import { useDispatch } from "@/state/hooks";
 import { recordWrite } from "@/state/lanes";
 
-export interface Writing {
-  busy: boolean;
-  // The latest error, or why the write is being retried; "" if there is none.
-  problem: string;
-  // Set if another client changed the key first. Contains the current entry, or null if the key was deleted.
+export interface Writing extends Pick<UserAction, "busy" | "forbidden" | "report"> {
+  // Set if the key did not have the expected version. Contains its entry, or null if it did not exist.
   conflict: KeyEntry | null | undefined;
   // Resolves to true if the write succeeded.
   send(change: Write): Promise<boolean>;
@@ -29,25 +22,21 @@ const OUTCOMES = { put: "written", delete: "deleted", add: "added" };
 // Sends one write at a time, and returns its progress and errors. Calls `onChange` with the result of a write.
 export function useWrite(onChange: (change: KeyChange) => void): Writing {
   const dispatch = useDispatch();
-  const [busy, setBusy] = useState(false);
-  const [problem, setProblem] = useState("");
+  const action = useAction("kv");
+  const [retryReason, setRetryReason] = useState("");
   const [conflict, setConflict] = useState<KeyEntry | null>();
   // Remembers the last write while its outcome is unknown. If the user repeats that write, we reuse its idempotency
   // key, so that the server does not apply the write twice.
   const unresolvedWrite = useRef<{ text: string; id: string; sent: Write }>();
 
   const reset = () => {
-    setProblem("");
+    action.clear();
     setConflict(undefined);
   };
 
-  const send = async (change: Write): Promise<boolean> => {
-    setBusy(true);
-    reset();
+  const attempt = async (change: Write): Promise<string> => {
     const text = JSON.stringify(change);
     const repeated = unresolvedWrite.current?.text === text ? unresolvedWrite.current : undefined;
-    const note = (title: string, detail: string) =>
-      dispatch({ type: "note", kind: "kv", at: Date.now(), title: `${title} ${change.key.slice(0, 80)}`, detail });
     try {
       unresolvedWrite.current = repeated ?? {
         text,
@@ -55,43 +44,36 @@ export function useWrite(onChange: (change: KeyChange) => void): Writing {
         sent: await withCurrentExpiry(change),
       };
       const { sent, id } = unresolvedWrite.current;
-      const { data, version } = await write(
-        sent,
-        id,
-        (why) => setProblem(`${why}; retrying…`),
-        (attempt) => recordWrite(dispatch, attempt),
-      );
+      const { data, version } = await write(sent, id, setRetryReason, (attempt) => recordWrite(dispatch, attempt));
       unresolvedWrite.current = undefined;
       const { op, key } = change;
       const value = op === "put" ? change.value : data?.value;
       if (op === "delete") onChange({ op, key, version });
       else if (value !== undefined) onChange({ op: "put", key, version, value });
-      reset();
-      note(op.toUpperCase(), `${OUTCOMES[op]}, version ${version}`);
-      return true;
+      return `${OUTCOMES[op]}, version ${version}`;
     } catch (error) {
+      const status = error instanceof RequestError && error.status;
       const unknown = isOutcomeUnknown(error) || (repeated !== undefined && rejectsOnlyThisAttempt(error));
       // After 410, the server refuses every retry with this key, so only a new write can succeed.
-      if (!unknown || (error instanceof RequestError && error.status === 410)) unresolvedWrite.current = undefined;
-      if (error instanceof RequestError && error.status === 412) {
-        setProblem("");
-        await getCurrentEntry(change.key).then(setConflict, (thrown: unknown) =>
-          setProblem(`Another client changed the key, but its new value cannot be read: ${getErrorMessage(thrown)}`),
-        );
-        note(change.op.toUpperCase(), "rejected: another client changed the key");
-      } else {
-        const outcome = unknown ? "Outcome unknown" : "Failed";
-        const reason = getErrorMessage(error).replace(/^outcome unknown[:,] /, "");
-        setProblem(`${outcome}: ${reason}`);
-        note(change.op.toUpperCase(), `${outcome.toLowerCase()}: ${reason}`);
-      }
-      return false;
+      if (!unknown || status === 410) unresolvedWrite.current = undefined;
+      if (status !== 412) throw unknown ? new UnknownOutcomeError(getErrorMessage(error)) : error;
+      // If the key cannot be read, the report takes the place of the box for the conflict.
+      await getCurrentEntry(change.key).then(setConflict, () => undefined);
+      throw new Error("the key had another version than expected");
     } finally {
-      setBusy(false);
+      setRetryReason("");
     }
   };
 
-  return { busy, problem, conflict, send, reset };
+  const send = (change: Write) => {
+    reset();
+    return action.run(`${change.op.toUpperCase()} ${keyLabel(change.key)}`, () => attempt(change));
+  };
+
+  // The list of keys shows a success, and a conflict has its own box.
+  const failure = conflict === undefined && action.report?.outcome !== "done" ? action.report : undefined;
+  const report = retryReason ? { outcome: "unknown" as const, text: `${retryReason}; retrying…` } : failure;
+  return { busy: action.busy, forbidden: action.forbidden, report, conflict, send, reset };
 }
 
 async function getCurrentEntry(key: string): Promise<KeyEntry | null> {

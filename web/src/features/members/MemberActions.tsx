@@ -2,35 +2,34 @@ import { useState } from "react";
 import { transferLeadership, promoteMember, removeMember } from "@/api/members";
 import type { Member } from "@/api/types";
 import { Button } from "@/components/Button";
+import type { UserAction } from "@/components/useAction";
 import { useShortName } from "@/components/useShortName";
-import type { MembershipChange } from "@/features/members/useMembershipChange";
 
 interface MemberActionsProps {
   member: Member;
   isLeader: boolean;
-  permissionError: string | undefined;
-  change: MembershipChange;
+  change: UserAction;
   onReplace(): void;
 }
 
-export function MemberActions({ member, isLeader, permissionError, change, onReplace }: MemberActionsProps) {
+export function MemberActions({ member, isLeader, change, onReplace }: MemberActionsProps) {
   const [confirming, setConfirming] = useState(false);
   const shortName = useShortName(24);
   const { id, role, becomes_voter } = member;
-  const common = { disabled: permissionError !== undefined || change.busy, title: permissionError, small: true };
+  const common = { disabled: !!change.forbidden || change.busy, title: change.forbidden, small: true };
   const remove = () => {
     setConfirming(false);
-    void change.run(() => removeMember(id));
+    void change.run(`Remove ${id}`, () => removeMember(id));
   };
   return (
     <div className="flex flex-wrap items-center gap-1.5">
       {role === "voter" && !isLeader && (
-        <Button {...common} onClick={() => void change.run(() => transferLeadership(id))}>
+        <Button {...common} onClick={() => void change.run(`Make ${id} the leader`, () => transferLeadership(id))}>
           Make leader
         </Button>
       )}
       {role === "learner" && becomes_voter === false && (
-        <Button {...common} onClick={() => void change.run(() => promoteMember(id))}>
+        <Button {...common} onClick={() => void change.run(`Promote ${id}`, () => promoteMember(id))}>
           Promote
         </Button>
       )}

@@ -1,13 +1,14 @@
 import { useState } from "react";
 import { replaceMember } from "@/api/members";
 import type { Member } from "@/api/types";
+import { ActionMessage } from "@/components/ActionMessage";
 import { classNames } from "@/components/classNames";
 import { STATUS_COLOR, StateGlyph } from "@/components/StateGlyph";
+import { useAction } from "@/components/useAction";
+import { JoinCommand } from "@/features/members/JoinCommand";
 import { MemberActions } from "@/features/members/MemberActions";
 import { NewMemberForm } from "@/features/members/NewMemberForm";
-import { ChangeError } from "@/features/members/ChangeError";
 import { ReplicationProgress } from "@/features/members/ReplicationProgress";
-import { useMembershipChange } from "@/features/members/useMembershipChange";
 import type { NodeStatus } from "@/state/nodes";
 
 interface MemberRowProps {
@@ -16,12 +17,11 @@ interface MemberRowProps {
   isLeader: boolean;
   // Last index of the leader's log.
   last_index: number;
-  permissionError: string | undefined;
 }
 
-export function MemberRow({ member, status, isLeader, last_index, permissionError }: MemberRowProps) {
-  const change = useMembershipChange();
+export function MemberRow({ member, status, isLeader, last_index }: MemberRowProps) {
   const [replacing, setReplacing] = useState(false);
+  const change = useAction("members", replacing);
   const { id, role, grpc, http, version, error } = member;
   return (
     <li
@@ -45,16 +45,16 @@ export function MemberRow({ member, status, isLeader, last_index, permissionErro
       </p>
       <ReplicationProgress member={member} last_index={last_index} />
       {role === "learner" && <p className="text-xs text-delayed">{plansOf(member)}</p>}
+      {role === "learner" && !member.incarnation && <JoinCommand member={member} />}
       {error && <p className="text-xs break-words text-down">{error}</p>}
       {replacing ? (
         <NewMemberForm
           title={`Replace ${id}`}
           action="Replace"
           id={id}
-          permissionError={permissionError}
           change={change}
           onSubmit={async (node) => {
-            const done = await change.run(() => replaceMember(id, node));
+            const done = await change.run(`Replace ${id} with ${node.id}`, () => replaceMember(id, node));
             if (done) setReplacing(false);
             return done;
           }}
@@ -63,14 +63,8 @@ export function MemberRow({ member, status, isLeader, last_index, permissionErro
       ) : (
         role !== "leaving" && (
           <>
-            <MemberActions
-              member={member}
-              isLeader={isLeader}
-              permissionError={permissionError}
-              change={change}
-              onReplace={() => setReplacing(true)}
-            />
-            <ChangeError change={change} />
+            <MemberActions member={member} isLeader={isLeader} change={change} onReplace={() => setReplacing(true)} />
+            <ActionMessage action={change} explained />
           </>
         )
       )}

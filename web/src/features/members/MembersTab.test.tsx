@@ -4,7 +4,7 @@ import type { Session } from "@/api/session";
 import type { Member } from "@/api/types";
 import { MembersTab } from "@/features/members/MembersTab";
 import { SessionContext } from "@/state/session";
-import { cluster, members, renderWith, send, storeWith } from "@/test/fixtures";
+import { cluster, members, renderWith, send, session, storeWith } from "@/test/fixtures";
 
 const fetch = vi.fn<typeof globalThis.fetch>();
 const answer = (status: number, body: unknown) =>
@@ -21,9 +21,9 @@ const sentRequests = () =>
   ]);
 
 const THREE = [{ id: "node1" }, { id: "node2" }, { id: "node3" }];
-const show = (list: (Partial<Member> & { id: string })[] = THREE, joint = false, session: Session | null = null) =>
+const show = (list: (Partial<Member> & { id: string })[] = THREE, joint = false, user: Session | null = null) =>
   renderWith(
-    <SessionContext.Provider value={session}>
+    <SessionContext.Provider value={user}>
       <MembersTab />
     </SessionContext.Provider>,
     storeWith({ cluster: cluster(list.length), members: members(list, { joint }) }),
@@ -107,12 +107,29 @@ describe("the Members tab", () => {
     await waitFor(() => expect(sentRequests()).toEqual([["DELETE /api/cluster/members/node3", undefined]]));
   });
 
-  it("shows the server's error", async () => {
-    answer(412, { error: "a majority is not reachable" });
-    show();
+  it.each([
+    [412, "Failed: no majority"],
+    [504, "Outcome unknown: no majority"],
+  ])("reports status %i until the members change", async (status, text) => {
+    answer(status, { error: "no majority" });
+    const { store } = show();
     press("node3", "Remove…");
     press("node3", "Remove node3");
-    expect(await screen.findByRole("alert")).toHaveTextContent("a majority is not reachable");
+    expect(await screen.findByRole("alert")).toHaveTextContent(text);
+    send(store, { type: "members", timestamp: 2, data: members(THREE.slice(1)) });
+    expect(screen.queryByRole("alert")).toBeNull();
+    expect(store.get().timeline.events).toMatchObject([{ title: "Remove node3", detail: text }]);
+  });
+
+  it("shows the command for a new node, with TLS and tokens, until the node has joined", () => {
+    const added = { id: "node4", role: "learner", grpc: "[::1]:7004" } as const;
+    const { store } = show([...THREE, { ...added, incarnation: "" }], false, session("admin", ["read", "operate"]));
+    expect(document.querySelector("code")?.textContent).toBe(
+      `raftly-server -id node4 -grpc-addr '[::1]:7004' -http-addr node4:8000 -join ${location.origin} -tls-cert FILE ` +
+        "-tls-key FILE -tls-ca FILE -http-tls-cert FILE -http-tls-key FILE -tokens FILE -join-token-file FILE",
+    );
+    send(store, { type: "members", timestamp: 2, data: members([...THREE, added]) });
+    expect(document.querySelector("code")).toBeNull();
   });
 
   it("adds a node only if its addresses are valid", async () => {
@@ -126,7 +143,6 @@ describe("the Members tab", () => {
     expect(within(form).getByText(/Enter an id and two addresses/)).toBeInTheDocument();
     type(form, "HTTP", ":8004");
     fireEvent.click(within(form).getByRole("checkbox"));
-    expect(form).toHaveTextContent(/-id node4 -grpc-addr host:7004 -http-addr :8004 -join http/);
     fireEvent.submit(form);
     const sent = { id: "node4", grpc: "host:7004", http: ":8004", learner: true };
     await waitFor(() => expect(sentRequests()).toEqual([["POST /api/cluster/members", sent]]));
@@ -154,7 +170,7 @@ describe("the Members tab", () => {
   });
 
   it("disables all buttons without the role operate", () => {
-    show(THREE, false, { required: true, name: "guest", roles: ["read"], encrypted: true });
+    show(THREE, false, session("guest", ["read"]));
     for (const button of screen.getAllByRole("button")) expect(button).toBeDisabled();
     expect(screen.getByText(/This requires the role operate/)).toBeInTheDocument();
   });

@@ -3,26 +3,24 @@ import type { MemberRole, Members } from "@/api/types";
 import { classNames } from "@/components/classNames";
 import { CutOffNote } from "@/components/CutOffNote";
 import { Explainer } from "@/components/Explainer";
+import { useAction } from "@/components/useAction";
 import { EXPLAINERS } from "@/features/members/explainers";
 import { MemberRow } from "@/features/members/MemberRow";
 import { NewMemberForm } from "@/features/members/NewMemberForm";
-import { useMembershipChange } from "@/features/members/useMembershipChange";
 import { useNodeViews, useSelector } from "@/state/hooks";
-import { usePermissionError } from "@/state/session";
 
 export function MembersTab() {
   const { cluster, members } = useSelector((state) => state.clusterState);
   const servedBy = useSelector((state) => state.connection.servedBy);
   const views = useNodeViews();
-  const permissionError = usePermissionError("operate");
-  const change = useMembershipChange();
+  const change = useAction("members");
   const list = members?.members ?? [];
   const leader = list.find(({ id }) => id === cluster?.leader_id);
   const outside = servedBy !== "" && list.length > 0 && list.every(({ id }) => id !== servedBy);
   return (
     <>
       <div className="space-y-3 p-3">
-        {permissionError && <p className="text-xs text-muted">{permissionError}</p>}
+        {change.forbidden && <p className="text-xs text-muted">{change.forbidden}</p>}
         {outside ? (
           <p className="text-down">{servedBy}, which serves this page, is no longer a member.</p>
         ) : (
@@ -41,7 +39,6 @@ export function MembersTab() {
               status={views.find(({ node }) => node.id === member.id)?.status ?? "down"}
               isLeader={member === leader}
               last_index={leader?.match_index ?? 0}
-              permissionError={permissionError}
             />
           ))}
         </ul>
@@ -49,9 +46,8 @@ export function MembersTab() {
           title="Add a node"
           action="Add"
           replica
-          permissionError={permissionError}
           change={change}
-          onSubmit={(node) => change.run(() => addMember(node))}
+          onSubmit={(node) => change.run(`Add ${node.id}`, () => addMember(node))}
         />
       </div>
       <Explainer {...EXPLAINERS.members} />

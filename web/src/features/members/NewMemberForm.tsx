@@ -1,11 +1,9 @@
 import { useState, type FormEvent } from "react";
 import type { NewMember } from "@/api/members";
-import { PATH_PREFIX } from "@/api/pathPrefix";
+import { ActionMessage } from "@/components/ActionMessage";
 import { Button } from "@/components/Button";
 import { TextField } from "@/components/TextField";
-import { Words } from "@/components/Words";
-import { ChangeError } from "@/features/members/ChangeError";
-import type { MembershipChange } from "@/features/members/useMembershipChange";
+import type { UserAction } from "@/components/useAction";
 
 interface NewMemberFormProps {
   title: string;
@@ -14,8 +12,7 @@ interface NewMemberFormProps {
   id?: string;
   // Whether the form offers to add the node as a read replica: a learner that is not promoted to voter automatically.
   replica?: boolean;
-  permissionError: string | undefined;
-  change: MembershipChange;
+  change: UserAction;
   // Called with the node that the user entered. Resolves to true if the membership change succeeded.
   onSubmit(node: NewMember): Promise<boolean>;
   onCancel?(): void;
@@ -26,16 +23,16 @@ const EMPTY = { id: "", grpc: "", http: "", learner: false };
 const ADDRESS = /^[^\s/]*:\d{1,5}$/;
 
 export function NewMemberForm(props: NewMemberFormProps) {
-  const { title, action, id = "", replica = false, permissionError, change, onSubmit, onCancel } = props;
+  const { title, action, id = "", replica = false, change, onSubmit, onCancel } = props;
   const [draft, setDraft] = useState({ ...EMPTY, id });
   const { learner, ...texts } = draft;
   const node = { id: texts.id.trim(), grpc: texts.grpc.trim(), http: texts.http.trim() };
   const ready = node.id !== "" && ADDRESS.test(node.grpc) && ADDRESS.test(node.http);
   const started = texts.grpc !== "" || texts.http !== "";
-  const command =
-    `raftly-server -id ${node.id || "ID"} -grpc-addr ${node.grpc || ":7004"} -http-addr ${node.http || ":8004"} ` +
-    `-join ${PATH_PREFIX ? "URL_OF_A_MEMBER" : location.origin}`;
-  const set = (name: keyof typeof texts) => (text: string) => setDraft({ ...draft, [name]: text });
+  const set = (name: keyof typeof texts) => (text: string) => {
+    setDraft({ ...draft, [name]: text });
+    change.clear();
+  };
 
   const submit = async (event: FormEvent) => {
     event.preventDefault();
@@ -65,20 +62,15 @@ export function NewMemberForm(props: NewMemberFormProps) {
           type="submit"
           variant="primary"
           busy={change.busy}
-          disabled={!ready || permissionError !== undefined}
-          title={permissionError}
+          disabled={!ready || !!change.forbidden}
+          title={change.forbidden}
         >
           {action}
         </Button>
         {onCancel && <Button onClick={onCancel}>Cancel</Button>}
         {started && !ready && <p className="text-xs text-down">Enter an id and two addresses as host:port</p>}
       </div>
-      <ChangeError change={change} />
-      <p className="text-xs text-muted">
-        <code>
-          <Words text={command} />
-        </code>
-      </p>
+      <ActionMessage action={change} explained />
     </form>
   );
 }

@@ -4,6 +4,7 @@ import type { Outcome } from "@/state/run";
 export const OUTCOMES: Record<Outcome, { glyph: string; text: string; color: string }> = {
   passed: { glyph: "✓", text: "as expected", color: "text-leader" },
   unexpected: { glyph: "!", text: "not as expected", color: "text-candidate" },
+  inconclusive: { glyph: "?", text: "inconclusive", color: "text-muted" },
   cancelled: { glyph: "◼", text: "cancelled", color: "text-muted" },
   failed: { glyph: "✕", text: "failed", color: "text-down" },
 };

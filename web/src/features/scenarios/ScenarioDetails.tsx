@@ -1,4 +1,4 @@
-import { useState } from "react";
+import { useState, type MouseEvent } from "react";
 import type { Fault } from "@/api/chaos";
 import { Button } from "@/components/Button";
 import { FaultConfirmation } from "@/components/FaultConfirmation";
@@ -12,6 +12,7 @@ import type { Scenario } from "@/scenarios/scenario";
 import { useSelector, useStore } from "@/state/hooks";
 import { votersOf } from "@/state/members";
 import type { StepState } from "@/state/run";
+import { usePermissionError } from "@/state/session";
 import { mustConfirmFaults } from "@/state/state";
 
 export function ScenarioDetails({ scenario }: { scenario: Scenario }) {
@@ -42,9 +43,9 @@ export function ScenarioDetails({ scenario }: { scenario: Scenario }) {
           <p className="text-xs text-muted">{summary}</p>
         </div>
         {running === id ? (
-          <Button onClick={runner.cancel}>Cancel</Button>
+          <Button onClick={oncePerDoubleClick(runner.cancel)}>Cancel</Button>
         ) : (
-          <Button variant="primary" disabled={disabledReason !== undefined} onClick={start}>
+          <Button variant="primary" disabled={disabledReason !== undefined} onClick={oncePerDoubleClick(start)}>
             {run ? "Run again" : "Run"}
           </Button>
         )}
@@ -69,6 +70,11 @@ export function ScenarioDetails({ scenario }: { scenario: Scenario }) {
   );
 }
 
+// Run and Cancel replace each other, so the second click of a double click would undo the first.
+function oncePerDoubleClick(handle: () => void): (event: MouseEvent) => void {
+  return ({ detail }) => detail < 2 && handle();
+}
+
 // Returns why the scenario cannot be run now, or undefined if it can.
 function useDisabledReason(scenario: Scenario): string | undefined {
   const { minNodes } = scenario;
@@ -77,6 +83,8 @@ function useDisabledReason(scenario: Scenario): string | undefined {
   const nodes = useSelector(({ clusterState: { cluster, members } }) =>
     cluster ? votersOf(cluster, members).length : 0,
   );
+  const forbidden = usePermissionError(...(scenario.fault ? (["chaos"] as const) : []), "write");
+  if (forbidden) return forbidden;
   if (running) return "Another scenario is running.";
   if (nodes === 0) return "Waiting for data from the cluster.";
   if (nodes < minNodes) return `This scenario needs at least ${minNodes} nodes.`;

@@ -5,6 +5,7 @@ import type { Verdict } from "@/state/run";
 const FRAMES: Record<Verdict["outcome"], string> = {
   passed: "border-leader bg-leader/10",
   unexpected: "border-candidate bg-candidate/10",
+  inconclusive: "border-line bg-raised",
   cancelled: "border-line bg-raised",
   failed: "border-down bg-down/10",
 };

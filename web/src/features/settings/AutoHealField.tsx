@@ -1,4 +1,4 @@
-import { useEffect, useState } from "react";
+import { useState } from "react";
 import { NumberField } from "@/components/NumberField";
 import { validateNumber } from "@/components/number";
 import { useDispatch, useSelector } from "@/state/hooks";
@@ -11,15 +11,26 @@ const SECONDS = { min: AUTO_HEAL_MS.min / 1000, max: AUTO_HEAL_MS.max / 1000 };
 export function AutoHealField({ onFocus }: { onFocus(): void }) {
   const dispatch = useDispatch();
   const seconds = useSelector((state) => state.preferences.autoHealMs / 1000);
-  const [text, setText] = useState(String(seconds));
+  // `before` is the delay from before the user began to type. An invalid "60" restores it, and does not leave "6".
+  const [edit, setEdit] = useState<{ text: string; before: number }>();
 
-  useEffect(() => setText(String(seconds)), [seconds]);
-
-  const change = (typed: string) => {
-    setText(typed);
-    if (validateNumber(typed, SECONDS)) return;
-    dispatch({ type: "preferences", change: { autoHealMs: Number(typed) * 1000 } });
+  const change = (text: string) => {
+    const before = edit?.before ?? seconds;
+    setEdit({ text, before });
+    const chosen = validateNumber(text, SECONDS) ? before : Number(text);
+    dispatch({ type: "preferences", change: { autoHealMs: chosen * 1000 } });
   };
 
-  return <NumberField {...SECONDS} label="Auto-heal delay" unit="s" text={text} onChange={change} onFocus={onFocus} />;
+  return (
+    <div onBlur={() => setEdit(undefined)}>
+      <NumberField
+        {...SECONDS}
+        label="Auto-heal delay"
+        unit="s"
+        text={edit?.text ?? String(seconds)}
+        onChange={change}
+        onFocus={onFocus}
+      />
+    </div>
+  );
 }

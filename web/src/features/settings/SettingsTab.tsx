@@ -1,4 +1,5 @@
-import { useEffect, useState, type FormEvent } from "react";
+import { useState, type FormEvent } from "react";
+import { ActionMessage } from "@/components/ActionMessage";
 import { Button } from "@/components/Button";
 import { Explainer } from "@/components/Explainer";
 import { NumberField } from "@/components/NumberField";
@@ -7,7 +8,6 @@ import { AutoHealField } from "@/features/settings/AutoHealField";
 import { EXPLAINERS, type SettingId } from "@/features/settings/explainers";
 import { NodeTimings } from "@/features/settings/NodeTimings";
 import {
-  DEFAULT_TIMINGS,
   ELECTION_TIMEOUT_MS,
   HEARTBEAT_MS,
   hintOf,
@@ -28,76 +28,71 @@ interface SettingsTabProps {
 
 export function SettingsTab({ selected, onSelect, active = true }: SettingsTabProps) {
   const dispatch = useDispatch();
-  const { nodes, busy, applied, apply, forgetApplied } = useTimings(active);
+  const { nodes, action, apply, reset } = useTimings(active);
   // The user's edits to the election timeout and heartbeat. While undefined, the fields show the current values.
   const [draft, setDraft] = useState<TimingsDraft>();
   const inForce = nodes.find(({ error }) => !error);
-  const shown = draft ?? draftOf(inForce ?? DEFAULT_TIMINGS);
-  const timings = parseTimings(shown);
-  const hint = typeof timings === "string" ? undefined : hintOf(timings);
+  const shown = draft ?? (inForce && draftOf(inForce));
+  const timings = shown && parseTimings(shown);
+  const valid = typeof timings === "object";
 
-  useEffect(() => {
-    if (applied && !applied.failed) setDraft(undefined);
-  }, [applied]);
-
-  const submit = (event: FormEvent) => {
+  const submit = async (event: FormEvent) => {
     event.preventDefault();
-    if (typeof timings !== "string") void apply(timings);
+    if (valid && (await apply(timings))) setDraft(undefined);
   };
   const edit = (edited: TimingsDraft) => {
     setDraft(edited);
-    forgetApplied();
+    action.clear();
   };
-  const reset = () => {
-    edit(draftOf(DEFAULT_TIMINGS));
+  const resetAll = () => {
+    setDraft(undefined);
     dispatch({ type: "preferences", change: { autoHealMs: defaultPreferences.autoHealMs } });
+    void reset();
   };
 
   return (
     <>
-      <form onSubmit={submit} noValidate className="space-y-3 p-3">
+      <form onSubmit={(event) => void submit(event)} noValidate className="space-y-3 p-3">
         <div className="grid items-end gap-3 @sm:grid-cols-2">
-          <NumberField
-            {...ELECTION_TIMEOUT_MS}
-            label="Election timeout"
-            unit="ms"
-            text={shown.electionTimeout}
-            onChange={(electionTimeout) => edit({ ...shown, electionTimeout })}
-            onFocus={() => onSelect("election-timeout")}
-          />
-          <NumberField
-            {...HEARTBEAT_MS}
-            label="Heartbeat"
-            unit="ms"
-            text={shown.heartbeat}
-            onChange={(heartbeat) => edit({ ...shown, heartbeat })}
-            onFocus={() => onSelect("heartbeat")}
-          />
+          {shown && (
+            <>
+              <NumberField
+                {...ELECTION_TIMEOUT_MS}
+                label="Election timeout"
+                unit="ms"
+                text={shown.electionTimeout}
+                onChange={(electionTimeout) => edit({ ...shown, electionTimeout })}
+                onFocus={() => onSelect("election-timeout")}
+              />
+              <NumberField
+                {...HEARTBEAT_MS}
+                label="Heartbeat"
+                unit="ms"
+                text={shown.heartbeat}
+                onChange={(heartbeat) => edit({ ...shown, heartbeat })}
+                onFocus={() => onSelect("heartbeat")}
+              />
+            </>
+          )}
           <AutoHealField onFocus={() => onSelect("auto-heal")} />
         </div>
         <p
           className={classNames("min-h-4 text-xs", typeof timings === "string" ? "text-down" : "text-candidate")}
           role="status"
         >
-          {typeof timings === "string" ? timings : hint}
+          {valid ? hintOf(timings) : (timings ?? "Waiting for the timings of the nodes.")}
         </p>
         <div className="flex flex-wrap items-center gap-2">
-          <Button type="submit" variant="primary" busy={busy} disabled={typeof timings === "string"}>
+          <Button type="submit" variant="primary" busy={action.busy} disabled={!valid || !!action.forbidden}>
             Apply to all nodes
           </Button>
-          <Button onClick={reset}>Reset</Button>
-          {applied && (
-            <p
-              role="status"
-              data-failed={applied.failed}
-              className={classNames("text-xs", applied.failed ? "text-down" : "text-leader")}
-            >
-              {applied.message}
-            </p>
-          )}
+          <Button disabled={action.busy || !!action.forbidden} onClick={resetAll}>
+            Reset
+          </Button>
+          <ActionMessage action={action} />
         </div>
         <NodeTimings nodes={nodes} />
-        <p className="text-xs text-muted">A restart resets the timings of a node to those of its flags.</p>
+        <p className="text-xs text-muted">Reset, or a restart, gives a node the timings of its flags again.</p>
       </form>
       <Explainer {...EXPLAINERS[selected in EXPLAINERS ? (selected as SettingId) : "election-timeout"]} />
     </>

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { DEFAULT_TIMINGS, hintOf, parseTimings } from "@/features/settings/settings";
+import { hintOf, parseTimings } from "@/features/settings/settings";
 
 const timings = (electionTimeout: string, heartbeat: string) => parseTimings({ electionTimeout, heartbeat });
 
@@ -19,7 +19,7 @@ it.each([
 });
 
 it("warns about a heartbeat above half of the timeout, but not about the defaults", () => {
-  expect(hintOf(DEFAULT_TIMINGS)).toBeUndefined();
+  expect(hintOf({ election_timeout_ms: 150, heartbeat_ms: 50 })).toBeUndefined();
   expect(hintOf({ election_timeout_ms: 100, heartbeat_ms: 50 })).toBeUndefined();
   expect(hintOf({ election_timeout_ms: 99, heartbeat_ms: 50 })).toContain("half");
 });

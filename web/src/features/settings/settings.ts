@@ -4,7 +4,6 @@ import { validateNumber } from "@/components/number";
 
 export const ELECTION_TIMEOUT_MS = { min: 50, max: 2_000 };
 export const HEARTBEAT_MS = { min: 10, max: 500 };
-export const DEFAULT_TIMINGS: Timings = { election_timeout_ms: 150, heartbeat_ms: 50 };
 
 export interface TimingsDraft {
   electionTimeout: string;

@@ -1,24 +1,22 @@
-import { useCallback, useEffect, useState } from "react";
+import { useEffect, useState } from "react";
 import { applyConfig, readConfig, type Timings } from "@/api/config";
-import { getErrorMessage } from "@/api/request";
+import { requireConfirmations } from "@/api/outcome";
 import type { NodeConfig } from "@/api/types";
-import { useDispatch, useSelector } from "@/state/hooks";
-
-interface Applied {
-  failed: boolean;
-  message: string;
-}
+import { useAction } from "@/components/useAction";
+import { useSelector } from "@/state/hooks";
 
 // A restart or another user can change the timings, and no event says so.
 const READ_INTERVAL_MS = 2_000;
 
-// Returns the current timings of every node, and a function to change them. Reads them while `active` is true.
+// Returns the current timings of every node, and functions to change them. Reads them while `active` is true.
 export function useTimings(active: boolean) {
-  const dispatch = useDispatch();
   const connected = useSelector((state) => state.connection.status === "open");
   const [nodes, setNodes] = useState<NodeConfig[]>([]);
-  const [busy, setBusy] = useState(false);
-  const [applied, setApplied] = useState<Applied>();
+  const action = useAction(
+    "settings",
+    nodes.map((row) => [row.node, row.election_timeout_ms, row.heartbeat_ms]),
+  );
+  const { busy } = action;
 
   useEffect(() => {
     // A response from before a change must not replace the result of that change.
@@ -36,34 +34,24 @@ export function useTimings(active: boolean) {
     };
   }, [active, connected, busy]);
 
-  const apply = useCallback(
-    async (timings: Timings) => {
-      setBusy(true);
-      try {
-        const rows = await applyConfig(timings);
-        setNodes(rows);
-        const outcome = outcomeOf(rows);
-        setApplied(outcome);
-        const title = `Election timeout ${timings.election_timeout_ms} ms, heartbeat ${timings.heartbeat_ms} ms`;
-        dispatch({ type: "note", kind: "settings", at: Date.now(), title, detail: outcome.message });
-      } catch (error) {
-        setApplied({ failed: true, message: `Not applied: ${getErrorMessage(error)}` });
-      } finally {
-        setBusy(false);
-      }
-    },
-    [dispatch],
-  );
+  const change = (title: string, body: Timings | { reset: true }, verb: string) =>
+    action.run(title, async () => {
+      const rows = await applyConfig(body);
+      // A node that has refused the change still has timings.
+      setNodes(rows.map((row) => (row.error && nodes.find(({ node }) => node === row.node)) || row));
+      requireConfirmations(rows);
+      return `${verb} ${rows.length === 1 ? rows[0]!.node : `all ${rows.length} nodes`}`;
+    });
 
-  return { nodes, busy, applied, apply, forgetApplied: () => setApplied(undefined) };
-}
-
-function outcomeOf(rows: NodeConfig[]): Applied {
-  const failed = rows.filter(({ error }) => error);
-  if (failed.length === 0) return { failed: false, message: `Applied to all ${rows.length} nodes` };
-  const where = failed.map(({ node, error }) => `${node} (${error})`).join(", ");
   return {
-    failed: true,
-    message: `Applied to ${rows.length - failed.length} of ${rows.length} nodes, not to ${where}`,
+    nodes,
+    action,
+    apply: (timings: Timings) =>
+      change(
+        `Election timeout ${timings.election_timeout_ms} ms, heartbeat ${timings.heartbeat_ms} ms`,
+        timings,
+        "Applied to",
+      ),
+    reset: () => change("Reset the timings", { reset: true }, "Restored the timings of the flags on"),
   };
 }
