@@ -77,7 +77,13 @@ void RaftCore::TruncateFrom(Index from, const NodeId& leader) {
   }
   out_.events.push_back(LogTruncated{from, log().last().index - from + 1, leader});
   state_.TruncateFrom(from);
-  if (config_.protections.configuration_rollback) RollBackConfigurations(from);
+  if (!config_.protections.configuration_rollback) return;
+  RollBackConfigurations(from);
+  // If such an experiment has truncated a committed configuration, only the log still knows the one before it.
+  for (Index at = from - 1; configuration_index() >= from && at >= log().first_in_memory(); at = at - 1) {
+    if (log().At(at).type != EntryType::kConfig) continue;
+    if (auto earlier = config_.parse_configuration(log().At(at))) ReplaceConfigurations(at, std::move(earlier));
+  }
 }
 
 // ---- Leader: sending -----------------------------------------------------------------------------------------------
