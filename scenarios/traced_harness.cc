@@ -82,7 +82,7 @@ void TracedHarness::Read(int node, const std::string& key, Duration timeout, Rea
 
 Story StoryOf(const Trace& trace, const Experiment& experiment, const std::string& watched_key) {
   // The scenario reports the violations itself, but a story needs at least one verdict.
-  const LabResult result{.events = trace.notable_events(), .verdicts = {LabVerdict{}}};
+  const LabResult result{.events = trace.notable_events(), .times = trace.times(), .verdicts = {LabVerdict{}}};
   const auto fault = std::ranges::find(result.events, EventType::kFault, &TraceEvent::type);
   if (fault == result.events.end()) return {};
   const auto call = std::find_if(fault, result.events.end(), [&](const TraceEvent& event) {

@@ -223,6 +223,7 @@ RecordedRun Record(const ApplicationFactory& application, const Experiment& expe
                      ". Raft itself can then fail, so the application may well be correct.")};
   }
   run.result.events = recorder.notable_events();
+  run.result.times = recorder.times();
   run.result.verdicts = run.diagnosis.verdicts;
   run.result.summary = recorder.summary();
   run.result.simulator_events = simulation.events;

@@ -51,6 +51,18 @@ std::vector<ComparisonRow> AlignSteps(const Steps& on, const Steps& off) {
   return rows;
 }
 
+// Whether the row shows something that does not happen in the other run. A step may lack a partner merely because the
+// other story leaves that partner out.
+bool ShowsDifference(const Comparison& comparison, const ComparisonRow& row) {
+  const auto is_unique = [](std::optional<size_t> index, const Story& own, const Story& other) {
+    if (!index || own.steps[*index].kind == "summary") return false;
+    const auto is_same = [&](const std::string& text) { return own.steps[*index].text.starts_with(text); };
+    return std::ranges::none_of(other.omitted, is_same);
+  };
+  return !row.same && (is_unique(row.on, comparison.on.story, comparison.off->story) ||
+                       is_unique(row.off, comparison.off->story, comparison.on.story));
+}
+
 size_t RowOfStep(const Comparison& comparison, const ToldRun& run, size_t step) {
   const auto shows = [&](const ComparisonRow& row) { return (&run == &comparison.on ? row.on : row.off) == step; };
   return static_cast<size_t>(std::find_if(comparison.rows.begin(), comparison.rows.end(), shows) -
@@ -92,8 +104,11 @@ std::optional<size_t> PlaceScreen(Comparison& comparison, const Screen& screen) 
 
 DecisiveMoment FindDecisiveMoment(const Comparison& comparison) {
   const Duration margin = comparison.document.experiment.timings.election_timeout;
-  const auto around = [&](size_t row, const StoryStep& step, Duration first, Duration last) {
-    return DecisiveMoment{row, step.until, std::max(first - margin, Duration()), last + margin};
+  const auto around = [&](size_t row, Duration first, Duration last) {
+    // A run without a violation may end much earlier than the other. The period shows something of both.
+    const auto& steps = comparison.on.story.steps;
+    if (!steps.empty() && first > comparison.on.result.times.back()) first = steps.back().time;
+    return DecisiveMoment{row, std::max(first - margin, Duration()), last + margin};
   };
   const ToldRun& run = comparison.off && comparison.off->story.bad ? *comparison.off : comparison.on;
   const Steps& steps = run.story.steps;
@@ -101,12 +116,12 @@ DecisiveMoment FindDecisiveMoment(const Comparison& comparison) {
     if (verdict.steps.empty()) continue;
     const StoryStep& first = steps[*std::min_element(verdict.steps.begin(), verdict.steps.end())];
     const StoryStep& decisive = steps[verdict.steps.back()];
-    return around(RowOfStep(comparison, run, verdict.steps.back()), decisive, first.time, decisive.until);
+    return around(RowOfStep(comparison, run, verdict.steps.back()), first.time, decisive.until);
   }
   const size_t index = comparison.first_difference.value_or(comparison.rows.size() - 1);
   const ComparisonRow& row = comparison.rows[index];
   const StoryStep& step = row.off ? comparison.off->story.steps[*row.off] : comparison.on.story.steps[*row.on];
-  return around(index, step, step.time, step.until);
+  return around(index, step.time, step.until);
 }
 
 std::string RunAsJsonText(const ToldRun& run) {
@@ -118,6 +133,11 @@ std::string RunAsJsonText(const ToldRun& run) {
     if (!verdict.holds()) json["verdicts"].back()["steps"] = steps;
   }
   for (const StoryStep& step : run.story.steps) json["steps"].push_back(ToJson(step));
+  json["beliefs"] = nlohmann::ordered_json::array();
+  for (const auto& [entry, until] : run.story.beliefs) {
+    json["beliefs"].push_back({{"index", entry.first}, {"term", entry.second}});
+    if (until) json["beliefs"].back()["until"] = *until;
+  }
   return JoinObjects(ObjectWith("trace", run.result.trace), Dump(json));
 }
 
@@ -149,7 +169,9 @@ Comparison CompareRuns(const LabDocument& document, const RunFunction& run_exper
   }
 
   for (size_t row = comparison.rows.size(); row-- > 0;) {
-    if (!comparison.rows[row].same) comparison.first_difference = row;
+    if (ShowsDifference(comparison, comparison.rows[row])) comparison.first_difference = row;
+    if (const auto on = comparison.rows[row].on) comparison.on.story.steps[*on].number = row + 1;
+    if (const auto off = comparison.rows[row].off) comparison.off->story.steps[*off].number = row + 1;
   }
   for (const Screen& screen : document.screens) comparison.screen_rows.push_back(PlaceScreen(comparison, screen));
   if (!comparison.rows.empty()) comparison.decisive = FindDecisiveMoment(comparison);
@@ -173,10 +195,8 @@ std::string ToJsonText(const Comparison& comparison) {
   }
   if (comparison.first_difference) json["first_difference"] = *comparison.first_difference;
   if (const auto& moment = comparison.decisive) {
-    json["decisive"] = {{"row", moment->row},
-                        {"t", InMilliseconds(moment->time)},
-                        {"from", InMilliseconds(moment->from)},
-                        {"to", InMilliseconds(moment->to)}};
+    json["decisive"] = {
+        {"row", moment->row}, {"from", InMilliseconds(moment->from)}, {"to", InMilliseconds(moment->to)}};
   }
   std::string text = Dump(json);
   text.pop_back();

@@ -30,7 +30,6 @@ struct ComparisonRow {
 // The table's most important row, and a period around it. For a violation, the period starts before the first evidence.
 struct DecisiveMoment {
   size_t row = 0;
-  Duration time{};
   Duration from{};
   Duration to{};
 };
@@ -40,7 +39,7 @@ struct Comparison {
   ToldRun on;
   std::optional<ToldRun> off;  // nullopt if the document compares no protections
   std::vector<ComparisonRow> rows;
-  std::optional<size_t> first_difference;  // index into `rows`
+  std::optional<size_t> first_difference;  // the first row with something that happens in only one run
   // The table's most important row: the one that shows a violation, or else the first in which the runs differ, or else
   // the last. Nullopt if the table is empty.
   std::optional<DecisiveMoment> decisive;

@@ -42,16 +42,17 @@ std::string DoubtAbout(const Narration& narration, const NodeView& node, const V
   std::vector<NodeId> holders = view.Holders(entry);
   if (holders.empty()) return "no node has this write";
   const auto minority = [&](const std::vector<NodeId>& ids, const char* what) -> std::string {
-    const auto voters = static_cast<size_t>(
-        std::ranges::count_if(ids, [&](const NodeId& id) { return std::ranges::count(node.voters, id) > 0; }));
-    if (2 * voters > node.voters.size()) return "";
-    return absl::StrCat("only ", JoinWithAnd(ids), ids.size() == 1 ? " has " : " have ", what, ": ", voters, " of ",
-                        node.voters.size(), voters == ids.size() ? " nodes" : " voters");
+    for (const std::vector<NodeId>* list : {&node.voters, &node.outgoing}) {
+      const auto voters = static_cast<size_t>(
+          std::ranges::count_if(ids, [&](const NodeId& id) { return std::ranges::count(*list, id) > 0; }));
+      if (list->empty() || 2 * voters > list->size()) continue;
+      return absl::StrCat("only ", JoinWithAnd(ids), ids.size() == 1 ? " has " : " have ", what, ": ", voters, " of ",
+                          list->size(), voters == ids.size() ? " nodes" : " voters");
+    }
+    return "";
   };
   if (std::string doubt = minority(holders, "this write"); !doubt.empty()) return doubt;
-  if (IsForeignRun(narration.events)) return "";
-  std::erase_if(holders,
-                [&](const NodeId& id) { return std::max(view.node(id).synced, view.node(id).base) < entry.index; });
+  std::erase_if(holders, [&](const NodeId& id) { return !view.node(id).HasOnDisk(entry); });
   return holders.empty() ? "no disk has stored this write" : minority(holders, "this write on disk");
 }
 

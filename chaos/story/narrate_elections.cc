@@ -216,10 +216,12 @@ class ElectionNarrator {
                                                     : " with votes from ",
                                JoinWithAnd(voters), "."));
     if (!problem.empty()) step.text.Add(problem);
-    for (const NodeView& other : narration.view.nodes()) {
-      if (!other.leads() || other.term >= winner.term) continue;
-      step.text.Add(other.id, "$ still thinks it is the leader.", "$ still think they are the leader.");
-    }
+    step.describe_end = [term = winner.term](const ReplayedCluster& view, Paragraph& text) {
+      for (const NodeView& other : view.nodes()) {
+        if (!other.leads() || other.term >= term) continue;
+        text.Add(other.id, "$ still thinks it is the leader.", "$ still think they are the leader.");
+      }
+    };
   }
 
   void OnStepDown(Narration& narration, const TraceEvent& event) {

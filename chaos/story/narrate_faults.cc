@@ -2,6 +2,8 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
+#include "absl/strings/strip.h"
 #include "chaos/story/narration.h"
 
 namespace raftly {
@@ -71,8 +73,6 @@ void DescribeNetworkAction(Paragraph& text, const Action& action, std::vector<No
     case Type::kDuplicate:
       return text.AddLink(nodes[0], nodes[1],
                           absl::StrCat("The network now duplicates ", action.number, "% of the messages $."));
-    case Type::kDropMessage:
-      return text.Add(absl::StrCat("The network will lose message ", action.number, "."));
     case Type::kHeal:
       if (nodes.empty()) return text.Add("The network is repaired.");
       return text.Add(nodes[0], "The links of $ are repaired.", "The links of $ are repaired.");
@@ -117,6 +117,28 @@ void DescribeNodeAction(Paragraph& text, const Action& action, const NodeId& nod
   }
 }
 
+// Names an action as the experiment does, such as "full disk n1", or "end of full disk n1" if it removes that fault.
+void LabelAction(Paragraph& label, const Action& action, const std::vector<NodeId>& nodes) {
+  const bool has_rate =
+      action.what == Type::kLoss || action.what == Type::kDuplicate || action.what == Type::kClockSkew;
+  const bool ends = has_rate ? action.number == 0
+                             : KindOfAction(action) == std::string_view("repair") && action.what != Type::kHeal &&
+                                   action.what != Type::kResume;
+  const std::string name =
+      absl::StrCat(ends ? "end of " : "", absl::StrReplaceAll(std::string(NameOf(action.what)), {{"_", " "}}));
+  if (action.what == Type::kMember) return label.Add("change members;");
+  if (nodes.empty()) return label.Add(name + ";");
+  if (!action.to.empty()) return label.AddLink(nodes[0], nodes[1], name + " $;");
+  for (const NodeId& node : nodes) label.Add(node, name + " $;", name + " $;");
+}
+
+// Whether the action "drop_message" will hit its message. In another run, that number may be long gone, or never come.
+bool DropsMessage(const Narration& narration, const TraceEvent& action) {
+  return std::ranges::any_of(narration.After(action), [&](const TraceEvent& event) {
+    return event.type == EventType::kLost && std::cmp_equal(event.Get(field::kN), action.Get(field::kOperand));
+  });
+}
+
 void NarrateAction(Narration& narration, const TraceEvent& event) {
   const Action& action = narration.experiment.actions[event.Get(field::kAction)];
   // Experiments set election timeouts only to choose the next candidate. The election itself will be a step.
@@ -132,12 +154,19 @@ void NarrateAction(Narration& narration, const TraceEvent& event) {
   }
   DraftStep& step = narration.steps.back();
   if (event.Has(field::kWhy)) {
-    return step.text.Add(
-        absl::StrCat("The action \"", event.Get(field::kDo), "\" is skipped, because there is no leader."));
+    const std::string why = event.Get(field::kWhy);
+    return step.text.Add(absl::StrCat("The action \"", event.Get(field::kDo), "\" is skipped, because ",
+                                      absl::StripPrefix(why, "not done: "), "."));
+  }
+  if (action.what == Type::kDropMessage) {
+    if (!DropsMessage(narration, event))
+      return step.text.Add(absl::StrCat("Dropping message ", action.number, " has no effect in this run."));
+    step.text.Add(absl::StrCat("The network will lose message ", action.number, "."));
   }
   // Simultaneous actions share one step of the story. That step is a repair only if all its actions are repairs.
   if (step.kind == "repair") step.kind = KindOfAction(action);
   const std::vector<NodeId> nodes = event.Get(field::kNodes);
+  LabelAction(step.fault, action, nodes);
   if (action.what == Type::kMember) return step.text.Add(MembershipRequest(event));
   DescribeNetworkAction(step.text, action, nodes);
   if (!nodes.empty()) DescribeNodeAction(step.text, action, nodes.front());
@@ -203,14 +232,15 @@ void NarrateMembers(Narration& narration, const TraceEvent& event) {
 void NarrateRandomFault(Narration& narration, const TraceEvent& event) {
   const std::string what = event.Get(field::kWhat);
   if (event.Has(field::kNumber)) {
-    narration.BeginAction("fault", absl::StrCat("random:", event.Get(field::kNumber)), event);
+    narration.BeginAction("fault", absl::StrCat("random:", event.Get(field::kNumber)), event).fault.Add(what + ";");
     return;
   }
   const DraftStep* last = narration.steps.empty() ? nullptr : &narration.steps.back();
   if (last != nullptr && last->time == event.time && (last->action || last->kind == "crash")) {
     narration.steps.back().Include(event);
   } else {
-    narration.BeginAction(event.Get(field::kEnds) ? "repair" : "fault", "", event);
+    const char* kind = event.Get(field::kEnds) ? "repair" : "fault";
+    narration.BeginAction(kind, "", event).fault.Add(absl::StrCat(kind, ";"));
   }
   narration.steps.back().text.Add(AsSentence(what));
 }
@@ -238,7 +268,9 @@ void NarrateFaults(Narration& narration, const TraceEvent& event) {
   } else if (event.type == EventType::kClosing) {
     const char* text =
         IsForeignRun(narration.events) ? "All faults end." : "The experiment ends, and all faults are healed.";
-    narration.BeginAction("closing", "closing", event).text.Add(text);
+    DraftStep& step = narration.BeginAction("closing", "closing", event);
+    step.text.Add(text);
+    step.fault.Add("end of all faults;");
   }
 }
 

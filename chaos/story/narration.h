@@ -40,6 +40,9 @@ struct DraftStep {
   Tally tally;
   std::vector<std::pair<Tally, int>> counts;  // in a summary: how many steps of each tally it replaces
   std::map<NodeId, std::vector<ViewEntry>> removed;
+  Paragraph fault;  // see StoryStep::fault; each of its sentences ends with a semicolon
+  // Adds the sentences that describe the state at the end of the step, which is known only once the story is complete.
+  std::function<void(const ReplayedCluster&, Paragraph&)> describe_end;
 
   void Include(const TraceEvent& event) {
     until = event.time;

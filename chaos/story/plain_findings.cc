@@ -105,6 +105,31 @@ const char* PlainWordsFor(const Violation& violation) {
     case Violation::kSnapshotCorruptWithoutFault:
       return "{node} has found its snapshot corrupt, although no fault has damaged the stored data. {node} had relied "
              "on a file that was not completely on disk.";
+    case Violation::kElectedWithoutQuorum:
+      return "{node} has become leader of term {term} without the votes of a majority. Another node could win too.";
+    case Violation::kCommitBeyondLog:
+      return "{node} has committed position {index} of its log, although that log ends at position {other_index}.";
+    case Violation::kOtherEntryApplied:
+      return "{node} has applied another entry than the one that is committed at position {index} of the log.";
+    case Violation::kNonVoterCampaigns:
+      return "{node} has started an election, although it is not a voter.";
+    case Violation::kUncommittedBase:
+    case Violation::kUncommittedSnapshotLoaded:
+      return "{node} uses a snapshot that ends at position {index} of the log, but with another entry than the "
+             "committed one. The nodes no longer agree on what has happened.";
+    case Violation::kDataCorruptWithoutFault:
+      return "A node has found its data corrupt, although no fault has damaged it.";
+    case Violation::kRepairAbandoned:
+      return "{node} has given up repairing its data, although other nodes have intact copies.";
+    case Violation::kSumDiffers:
+      return "{key} is {actual}, although the clients' additions sum up to {expected}.";
+    case Violation::kWrongVersion:
+      return "A node has told a client that its write is at position {index} of the log, but another command is "
+             "committed there.";
+    case Violation::kWatcherDiffers:
+      return "A client that follows all changes has ended up with other data than the node that it follows.";
+    case Violation::kTooManyElections:
+      return "The cluster has held {number} elections in {time} ms, although no new fault has occurred.";
     case Violation::kNoProgress:
       return "The cluster has committed nothing for {time} ms, although a majority was healthy and connected: "
              "{actual}.";

@@ -220,12 +220,18 @@ Drafts ShortenForeignRun(Drafts steps, const TraceEvents& events, const Finding&
 }
 
 Drafts ShortenRandomRun(Drafts steps, const Experiment& experiment, const TraceEvents& events, const Finding& finding) {
+  const bool is_shrunk = experiment.operations || !experiment.simplified.empty() || !experiment.skipped_faults.empty();
+  const bool has_faults = std::ranges::any_of(steps, [](const DraftStep& step) {
+    return step.kind == "crash" || (step.action && step.kind != "repair" && step.kind != "closing");
+  });
   EndWithViolation(steps, events, finding);
   DraftStep introduction;
   introduction.kind = "summary";
   introduction.events = {0};
   if (const std::string conditions = DescribeConditions(SettingsOf(experiment)); !conditions.empty())
     introduction.text.Add(conditions);
+  if (!has_faults && !is_shrunk && finding.text.empty())
+    introduction.text.Add("With this seed, no random fault strikes before the run ends.");
   if (std::ranges::count_if(events, IsRandomCall) > kMaxToldOperations) {
     introduction.text.Add("Clients read and write throughout the run. The story omits most of their requests.");
     std::set<size_t> routine;
@@ -237,7 +243,6 @@ Drafts ShortenRandomRun(Drafts steps, const Experiment& experiment, const TraceE
     });
   }
   for (DraftStep& step : steps) step.pinned = step.pinned || step.kind == "violation";
-  const bool is_shrunk = experiment.operations || !experiment.simplified.empty() || !experiment.skipped_faults.empty();
   const size_t limit = is_shrunk ? kMaxShrunkStorySteps : kMaxStorySteps;
   std::vector<size_t> evidence = finding.events;
   if (!steps.empty() && steps.back().kind == "violation") evidence.push_back(steps.back().events.back());

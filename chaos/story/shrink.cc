@@ -88,6 +88,11 @@ bool ShowsTheSame(const Failure& smaller, const Failure& failure) {
          (smaller.before_end || !failure.before_end);
 }
 
+// With another timing, the violation may come later, after more faults and operations.
+bool IsLarger(const RunSize& size, const RunSize& original) {
+  return size.faults > original.faults || size.operations > original.operations;
+}
+
 // Offers half of the items to `take` at once, then smaller groups, and finally single items. `take` gets a group and
 // the items that would remain without it. If `take` returns true, the group is gone.
 template <class T, class Take>
@@ -186,7 +191,7 @@ class Shrinker {
     for (int attempt = 0; attempt < (smaller.swarm ? timings : 1) && !HasReachedLimit(); ++attempt) {
       if (attempt > 0) smaller.variant = shrunk_.runs;
       std::optional<Failure> failure = FailureOf(smaller, Simulate(smaller), shrunk_.checker);
-      const bool shows = failure && ShowsTheSame(*failure, failure_);
+      const bool shows = failure && ShowsTheSame(*failure, failure_) && !IsLarger(failure->size, shrunk_.before);
       if (shows) {
         now() = smaller;
         failure_ = *std::move(failure);

@@ -2,13 +2,16 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/strip.h"
 #include "chaos/checkers/guarantee.h"
 #include "chaos/story/narration.h"
 #include "chaos/story/plain_findings.h"
 #include "chaos/story/service_checks.h"
 #include "chaos/story/shortening.h"
+#include "chaos/story/spans.h"
 
 namespace raftly {
 namespace {
@@ -18,7 +21,8 @@ namespace {
 std::vector<ShownEntry> ShownEntries(const std::vector<ViewEntry>& entries, const Focus& focus) {
   std::vector<ShownEntry> shown;
   const auto show = [&](const ViewEntry& entry) {
-    return ShownEntry{entry.index, entry.term, EntryLabel(entry), focus.Covers(entry)};
+    return ShownEntry{entry.index, entry.term, EntryLabel(entry), focus.Covers(entry),
+                      entry.copy != ViewEntry::Copy::kOnDisk};
   };
   const auto first = entries.end() - static_cast<std::ptrdiff_t>(std::min(entries.size(), kMaxShownEntries));
   std::transform(first, entries.end(), std::back_inserter(shown), show);
@@ -48,7 +52,7 @@ ShownNode ShownNodeOf(const ReplayedCluster& view, const NodeView& node, const F
   shown.role = ShownRole(node);
   shown.term = node.term;
   shown.vote = node.vote;
-  shown.member = among(node.voters) ? "voter" : among(node.learners) ? "learner" : "none";
+  shown.member = among(node.voters) || among(node.outgoing) ? "voter" : among(node.learners) ? "learner" : "none";
   for (const NodeView& peer : view.nodes()) {
     if (peer.id != node.id && view.IsCut(node.id, peer.id)) shown.cut.push_back(peer.id);
     if (peer.id != node.id && view.IsCut(peer.id, node.id)) shown.deaf.push_back(peer.id);
@@ -58,41 +62,47 @@ ShownNode ShownNodeOf(const ReplayedCluster& view, const NodeView& node, const F
   shown.faults.insert(shown.faults.end(), node.faults.begin(), node.faults.end());
   shown.base = node.base;
   shown.commit = node.commit;
-  shown.durable = node.durable;
   shown.last = node.last();
   shown.log = ShownEntries(node.log, focus);
   return shown;
 }
 
-// Turns the drafts into steps, and adds the state of the nodes. The state is taken 1.5 heartbeat intervals after a
-// step, so that followers have seen its effects. If the next step begins earlier, the state is taken just before it.
-std::vector<StoryStep> FinishSteps(const Experiment& experiment, const TraceEvents& events, const Drafts& drafts,
-                                   const Focus& focus) {
+void MarkBeliefs(ShownNode& node, const Beliefs& beliefs, size_t events) {
+  for (ShownEntry& entry : node.log) {
+    const auto belief = beliefs.find({entry.index, entry.term});
+    entry.believed =
+        entry.index <= node.commit && belief != beliefs.end() && events < belief->second.value_or(SIZE_MAX);
+  }
+}
+
+// Turns the drafts into steps, and adds the state of the nodes at the end of each.
+std::vector<StoryStep> FinishSteps(const Experiment& experiment, const LabResult& result, const Drafts& drafts,
+                                   const Focus& focus, const Beliefs& beliefs) {
   std::vector<StoryStep> steps;
   std::map<std::string, int> ordinals;
+  const std::vector<StepSpan> spans = SpansOf(drafts, experiment, result);
   ReplayedCluster view(experiment);
-  auto event = events.begin();
+  auto event = result.events.begin();
   for (size_t i = 0; i < drafts.size(); ++i) {
     const DraftStep& draft = drafts[i];
-    size_t next = i + 1 < drafts.size() ? drafts[i + 1].events.front() : SIZE_MAX;
-    // A violation may share its event with the step that causes the violation.
-    if (next != SIZE_MAX && drafts[i + 1].kind == "violation") next = std::max(next, draft.events.back() + 1);
-    const Duration settled = draft.until + experiment.timings.heartbeat * 3 / 2;
-    for (; event != events.end() && event->position < next && event->time <= settled; ++event) {
-      if (event->type == EventType::kClosing && draft.kind != "closing" && event->position >= draft.events.back())
-        break;
-      view.Apply(*event);
-    }
+    for (; event != result.events.end() && event->position < spans[i].end; ++event) view.Apply(*event);
+    Paragraph text = draft.text;
+    if (draft.describe_end) draft.describe_end(view, text);
     StoryStep& step = steps.emplace_back();
     step.key = draft.key.empty() ? absl::StrCat(draft.kind, ":", ++ordinals[draft.kind]) : draft.key;
     step.kind = draft.kind;
     step.time = draft.time;
-    step.until = draft.until;
-    step.text = draft.text.text();
+    step.number = i + 1;
+    step.cause = spans[i].cause;
+    step.end = spans[i].end;
+    step.until = result.times[step.end - 1];
+    step.text = text.text();
+    step.fault = std::string(absl::StripSuffix(draft.fault.text(), ";"));
     step.bad = !draft.damage.empty();
     step.events = draft.events;
     for (const NodeView& node : view.nodes()) {
       step.nodes.push_back(ShownNodeOf(view, node, focus));
+      MarkBeliefs(step.nodes.back(), beliefs, step.end);
       if (draft.removed.contains(node.id)) step.nodes.back().removed = ShownLosses(draft.removed.at(node.id), focus);
     }
   }
@@ -167,6 +177,8 @@ nlohmann::ordered_json EntriesAsJson(const std::vector<ShownEntry>& entries) {
   for (const ShownEntry& entry : entries) {
     list.push_back({{"index", entry.index}, {"term", entry.term}, {"text", entry.text}});
     if (entry.focus) list.back()["focus"] = true;
+    if (entry.unsynced) list.back()["unsynced"] = true;
+    if (entry.believed) list.back()["believed"] = true;
   }
   return list;
 }
@@ -192,12 +204,17 @@ Story TellStory(const Experiment& experiment, const LabResult& result, const Sto
   const Focus focus(result.events, options.focus);
   const LabVerdict& first = story.verdicts.front().verdict;
   Drafts drafts = Narrate(experiment, result.events, focus, first.finding.clues);
+  std::multiset<std::string> omitted;
+  for (const DraftStep& draft : drafts) omitted.insert(draft.text.text());
   drafts = experiment.swarm              ? ShortenRandomRun(std::move(drafts), experiment, result.events, first.finding)
            : IsForeignRun(result.events) ? ShortenForeignRun(std::move(drafts), result.events, first.finding)
                                          : Shorten(std::move(drafts), first.finding);
   // Clients notice nothing of a stalled leader, so no other step can show this violation.
   if (first.checker == kStalledLeader.name) EndWithViolation(drafts, result.events, first.finding);
-  story.steps = FinishSteps(experiment, result.events, drafts, focus);
+  for (const DraftStep& draft : drafts) omitted.extract(draft.text.text());
+  story.omitted.assign(omitted.begin(), omitted.end());
+  story.beliefs = FindBeliefs(experiment, result.events);
+  story.steps = FinishSteps(experiment, result, drafts, focus, story.beliefs);
   for (StoryVerdict& one : story.verdicts)
     one.steps = StepsOfEvidence(drafts, result.events, one.verdict.finding.events);
   if (story.bad) {
@@ -228,11 +245,15 @@ double InMilliseconds(Duration time) { return static_cast<double>(time.count()) 
 nlohmann::ordered_json ToJson(const StoryStep& step) {
   nlohmann::ordered_json json = {{"key", step.key},
                                  {"kind", step.kind},
+                                 {"number", step.number},
                                  {"t", InMilliseconds(step.time)},
+                                 {"cause", step.cause},
+                                 {"end", step.end},
                                  {"until", InMilliseconds(step.until)},
                                  {"text", step.text}};
   if (step.bad) json["bad"] = true;
   if (!step.label.empty()) json["label"] = step.label;
+  if (!step.fault.empty()) json["fault"] = step.fault;
   json["events"] = step.events;
   for (const ShownNode& node : step.nodes) {
     json["nodes"].push_back({{"id", node.id},
@@ -245,7 +266,6 @@ nlohmann::ordered_json ToJson(const StoryStep& step) {
                              {"faults", node.faults},
                              {"base", node.base},
                              {"commit", node.commit},
-                             {"durable", node.durable},
                              {"last", node.last},
                              {"log", EntriesAsJson(node.log)}});
     if (!node.removed.empty()) json["nodes"].back()["removed"] = EntriesAsJson(node.removed);

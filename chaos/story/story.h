@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "chaos/story/beliefs.h"
 #include "chaos/trace/replayed_cluster.h"
 #include "chaos/trace/result.h"
 
@@ -20,8 +21,10 @@ inline constexpr size_t kMaxShownEntries = 6;       // per node and step
 struct ShownEntry {
   uint64_t index = 0;
   uint64_t term = 0;
-  std::string text;    // such as "k=v"; empty for a no-op
-  bool focus = false;  // the entry holds the write that the story highlights
+  std::string text;       // such as "k=v"; empty for a no-op
+  bool focus = false;     // the entry holds the write that the story highlights
+  bool unsynced = false;  // the node's disk lacks the entry
+  bool believed = false;  // the node treats the entry as committed, but it is not; see Beliefs
 };
 
 struct ShownNode {
@@ -35,7 +38,6 @@ struct ShownNode {
   std::vector<std::string> faults;
   uint64_t base = 0;
   uint64_t commit = 0;
-  uint64_t durable = 0;
   uint64_t last = 0;
   std::vector<ShownEntry> log;      // the last entries and the highlighted write; indexes may have a gap
   std::vector<ShownEntry> removed;  // the entries that the node loses in this step, or one that counts them
@@ -49,13 +51,18 @@ struct StoryStep {
   // One of election, campaign, vote, step_down, client, fault, repair, crash, restart, copy, commit, truncate,
   // snapshot, members, violation, clue, closing, and summary (several steps that repeat earlier ones).
   std::string kind;
+  size_t number = 0;  // from 1; two compared runs share their numbers, so a run may skip some
   Duration time{};
+  // The step is complete after `end` events of the trace, the last of which happens at `until`. See StepSpan.
+  size_t cause = 0;
+  size_t end = 0;
   Duration until{};
   std::string text;
   bool bad = false;              // the step does harm, or proves a violation
   std::string label;             // marks the step, for example as part "(a)" of a figure
+  std::string fault;             // names the step's faults and repairs, such as "crash n1 and n2; heal"; may be empty
   std::vector<size_t> events;    // positions in the trace
-  std::vector<ShownNode> nodes;  // the state after the step
+  std::vector<ShownNode> nodes;  // the state after `end` events
 };
 
 struct StoryVerdict {
@@ -65,6 +72,8 @@ struct StoryVerdict {
 
 struct Story {
   std::vector<StoryStep> steps;
+  std::vector<std::string> omitted;  // the texts of the steps that were left out, or replaced with a summary
+  Beliefs beliefs;
   std::vector<StoryVerdict> verdicts;  // violations first; within each group, StoryOptions::checker comes first
   std::string outcome;                 // one sentence
   bool bad = false;                    // a guarantee is violated

@@ -11,6 +11,7 @@ namespace {
 
 constexpr const char* kSlowDiskFault = "slow disk";
 constexpr const char* kCorruptDiskFault = "corrupt disk";
+constexpr const char* kNoIntactCopyFault = "finds no intact copy";
 constexpr const char* kCorruptMemoryFault = "corrupt memory";
 
 // Removes the entries from `index` on, and returns them.
@@ -21,8 +22,12 @@ std::vector<ViewEntry> TakeFrom(NodeView& node, uint64_t index) {
   node.log.erase(first, node.log.end());
   node.commit = std::min(node.commit, node.last());
   node.durable = std::min(node.durable, node.last());
-  node.synced = std::min(node.synced, node.last());
   return taken;
+}
+
+void EndSync(NodeView& node, ViewEntry::Copy result) {
+  for (auto entry = node.log.rbegin(); entry != node.log.rend() && entry->copy == ViewEntry::Copy::kAwaitsSync; ++entry)
+    entry->copy = result;
 }
 
 void SetTerm(NodeView& node, uint64_t term) {
@@ -38,7 +43,7 @@ std::vector<ViewEntry> ApplyRecovery(NodeView& node, const TraceEvent& event, st
   node.term = event.Get(field::kTerm);
   node.vote = event.Get(field::kVotedFor);
   node.commit = node.base;
-  node.durable = node.synced = node.last();
+  node.durable = node.last();
   std::erase_if(lost, [&](const ViewEntry& entry) { return node.Holds(entry); });
   return lost;
 }
@@ -49,8 +54,10 @@ std::vector<ViewEntry> ApplyProcess(NodeView& node, const std::string& what) {
   node.up = what == "started";
   node.has_started = true;
   if (node.up) return {};
+  if (what == "power_lost") EndSync(node, ViewEntry::Copy::kDropped);
   node.role = Role::kFollower;
   node.faults.erase(kCorruptMemoryFault);
+  node.faults.erase(kNoIntactCopyFault);
   if (what != "lost_directory") return {};
   node.base = 0;
   node.compacted.clear();
@@ -69,19 +76,21 @@ std::set<ViewEntry> EntriesThrough(const NodeView& node, uint64_t index, uint64_
   return entries;
 }
 
-std::vector<ViewEntry> ApplyToNode(NodeView& node, const TraceEvent& event) {
+std::vector<ViewEntry> ApplyToNode(NodeView& node, const TraceEvent& event, bool knows_disks) {
   const EventType type = event.type;
   if (type == EventType::kProcess) return ApplyProcess(node, event.Get(field::kWhat));
   if (type == EventType::kCut) return TakeFrom(node, event.Get(field::kFromIndex));
   if (type == EventType::kLog) {
-    const std::vector<ViewEntry> entries = EntriesOf(event);
-    node.log.insert(node.log.end(), entries.begin(), entries.end());
+    for (ViewEntry& entry : EntriesOf(event)) {
+      if (knows_disks) entry.copy = ViewEntry::Copy::kAwaitsSync;
+      node.log.push_back(std::move(entry));
+    }
   } else if (type == EventType::kCommit) {
     node.commit = event.Get(field::kIndex);
   } else if (type == EventType::kDurable) {
     node.durable = event.Get(field::kIndex);
-  } else if (type == EventType::kDisk && event.Get(field::kWhat) == "synced") {
-    node.synced = node.last();
+  } else if (type == EventType::kDisk && event.Get(field::kWhat) != "found_unsynced") {
+    EndSync(node, event.Get(field::kWhat) == "synced" ? ViewEntry::Copy::kOnDisk : ViewEntry::Copy::kDropped);
   } else if (type == EventType::kTerm || type == EventType::kVote) {
     SetTerm(node, event.Get(field::kTerm));
     if (type == EventType::kVote) node.vote = event.Get(field::kFor);
@@ -90,15 +99,21 @@ std::vector<ViewEntry> ApplyToNode(NodeView& node, const TraceEvent& event) {
     for (const Role role : {Role::kFollower, Role::kPreCandidate, Role::kCandidate, Role::kLeader}) {
       if (event.Get(field::kRole) == ToString(role)) node.role = role;
     }
-    if (node.role == Role::kCandidate) node.vote = node.id;
+  } else if (type == EventType::kCampaign && event.Get(field::kRole) == ToString(Role::kCandidate)) {
+    SetTerm(node, event.Get(field::kTerm));
+    node.vote = node.id;
   } else if (type == EventType::kMembers) {
     const std::set<NodeId> voters = event.Get(field::kVoters), learners = event.Get(field::kLearners);
     node.voters.assign(voters.begin(), voters.end());
     node.learners.assign(learners.begin(), learners.end());
+    const std::set<NodeId> outgoing = event.Get(field::kOutgoing);
+    node.outgoing.assign(outgoing.begin(), outgoing.end());
   } else if (type == EventType::kLoaded) {
     node.faults.erase(kCorruptMemoryFault);
-  } else if (type == EventType::kRepair && event.Get(field::kWhat) != "waits" && event.Get(field::kPlace) == "disk") {
+  } else if (type == EventType::kRepair && event.Get(field::kPlace) == "disk") {
     node.faults.erase(kCorruptDiskFault);
+    node.faults.erase(kNoIntactCopyFault);
+    if (event.Get(field::kWhat) == "waits") node.faults.insert(kNoIntactCopyFault);
   }
   return {};
 }
@@ -133,6 +148,11 @@ bool NodeView::Holds(const ViewEntry& entry) const {
   return own != nullptr ? *own == entry : compacted.contains(entry);
 }
 
+bool NodeView::HasOnDisk(const ViewEntry& entry) const {
+  const ViewEntry* own = At(entry.index);
+  return Holds(entry) && (own == nullptr || own->copy == ViewEntry::Copy::kOnDisk);
+}
+
 ReplayedCluster::ReplayedCluster(const Experiment& experiment) {
   const std::vector<NodeId> ids = IdsOf(experiment);
   for (const NodeId& id : ids) {
@@ -152,7 +172,7 @@ std::vector<ViewEntry> ReplayedCluster::Apply(const TraceEvent& event) {
   if (event.Has(field::kNode)) {
     NodeView& node = nodes_[IndexOf(event.Get(field::kNode))];
     if (event.type == EventType::kBase) return MoveBase(node, event.Get(field::kIndex), event.Get(field::kTerm));
-    if (event.type != EventType::kRecovered) return ApplyToNode(node, event);
+    if (event.type != EventType::kRecovered) return ApplyToNode(node, event, knows_disks_);
     const auto base = event.Get(field::kBase);
     std::vector<ViewEntry> lost = MoveBase(node, base.first, base.second);
     return ApplyRecovery(node, event, std::move(lost));
@@ -165,6 +185,8 @@ std::vector<ViewEntry> ReplayedCluster::Apply(const TraceEvent& event) {
   } else if (event.type == EventType::kHealth) {
     const std::vector<NodeId> healthy = event.Get(field::kNodes);
     healthy_ = {healthy.begin(), healthy.end()};
+  } else if (event.type == EventType::kAdapter) {
+    knows_disks_ = false;
   } else if (event.type == EventType::kClosing) {
     for (NodeView& node : nodes_) {
       node.faults.erase(kDiskFullFault);

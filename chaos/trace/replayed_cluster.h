@@ -23,6 +23,9 @@ struct ViewEntry {
   std::string command;  // as the trace describes it, such as "put k=v"
   EntryKind kind = EntryKind::kWrite;
   std::string label = {};  // follows from `command`, so comparisons ignore it
+  // Where a node really has its copy, whatever the node believes. Comparisons ignore this too. A failed sync drops its
+  // data, so a later sync does not help.
+  enum class Copy { kOnDisk, kAwaitsSync, kDropped } copy = Copy::kOnDisk;
 
   bool is_write() const { return kind == EntryKind::kWrite; }
   auto operator<=>(const ViewEntry& other) const {
@@ -45,7 +48,8 @@ struct NodeView {
   Role role = Role::kFollower;
   uint64_t term = 0;
   NodeId vote;
-  std::vector<NodeId> voters;  // according to the node's own configuration
+  std::vector<NodeId> voters;    // according to the node's own configuration
+  std::vector<NodeId> outgoing;  // the old voters during a membership change
   std::vector<NodeId> learners;
   std::set<std::string> faults;  // short descriptions, such as "disk full"
   uint64_t base = 0;             // the last index that the node's snapshot has replaced
@@ -54,7 +58,6 @@ struct NodeView {
   std::set<ViewEntry> compacted;  // the entries up to `base`
   uint64_t commit = 0;
   uint64_t durable = 0;  // the last index that the node considers durable
-  uint64_t synced = 0;   // no entry after this index has been synced, whatever the node believes
 
   bool leads() const { return up && role == Role::kLeader; }
   uint64_t last() const { return log.empty() ? base : log.back().index; }
@@ -62,6 +65,7 @@ struct NodeView {
   const ViewEntry* At(uint64_t index) const;
   // Whether `entry` is in the log or in the snapshot.
   bool Holds(const ViewEntry& entry) const;
+  bool HasOnDisk(const ViewEntry& entry) const;
 };
 
 inline constexpr const char* kDiskFullFault = "disk full";
@@ -93,6 +97,7 @@ class ReplayedCluster {
   std::vector<NodeView> nodes_;
   std::set<std::pair<NodeId, NodeId>> cut_;
   std::set<NodeId> healthy_;
+  bool knows_disks_ = true;  // false for another library, whose entries count as stored at once
 };
 
 }  // namespace raftly

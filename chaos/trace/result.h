@@ -31,8 +31,9 @@ struct LabVerdict {
 nlohmann::ordered_json ToJson(const LabVerdict& verdict);
 
 struct LabResult {
-  std::string trace;   // the complete trace document (chaos/trace/trace.h)
-  TraceEvents events;  // see Trace::notable_events()
+  std::string trace;            // the complete trace document (chaos/trace/trace.h)
+  TraceEvents events;           // see Trace::notable_events()
+  std::vector<Duration> times;  // see Trace::times()
   std::vector<LabVerdict> verdicts;
   TraceSummary summary;
   uint64_t faults = 0;  // number of random faults, including skipped ones; 0 unless Experiment::swarm is set

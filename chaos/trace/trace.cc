@@ -16,6 +16,9 @@ namespace {
 
 using Fields = Trace::Fields;
 
+// What a node does within this time after a message has arrived counts as its reaction.
+constexpr Duration kReactionTime = std::chrono::microseconds(500);
+
 std::string_view NameOf(SimObserver::Process what) {
   switch (what) {
     case SimObserver::Process::kStarted:
@@ -76,10 +79,15 @@ size_t Trace::Add(EventType type, const Fields& fields) {
   if (full_) return size_;
   if (size_ > 0) events_.append(",\n");
   events_.append(line);
-  const bool routine_message = (type == EventType::kArrived && !fields.Has(field::kWhat)) || type == EventType::kLost ||
+  times_.push_back(now);
+  const bool routine_message = (type == EventType::kArrived && !fields.Has(field::kWhat)) ||
+                               (type == EventType::kLost && fields.Get(field::kWhy) != NameOf(Lost::kDropped)) ||
                                (type == EventType::kSent && !fields.Has(field::kWhy));
   if (!routine_message && type != EventType::kApply && type != EventType::kCore) {
     notable_events_.push_back({fields, size_, now, type});
+    const auto last = last_arrivals_.find(fields.Get(field::kNode));
+    if (last != last_arrivals_.end() && now - last->second.arrived <= kReactionTime)
+      notable_events_.back().request_time = last->second.request_time;
   }
   return size_++;
 }
@@ -97,10 +105,18 @@ void Trace::OnSent(const Message& message) {
   if (message.answers > 0) fields.Set(field::kAnswers, message.answers);
   AddContent(fields, message, describe_);
   Add(EventType::kSent, fields);
+  const auto request = messages_.find(message.answers);
+  messages_[message.number] = {message.to, request != messages_.end() ? request->second.request_time : now()};
   if (!ended_) ++summary_.messages;
 }
 
-void Trace::OnArrived(uint64_t number) { Add(EventType::kArrived, {{field::kN, number}}); }
+void Trace::OnArrived(uint64_t number) {
+  Add(EventType::kArrived, {{field::kN, number}});
+  if (const auto message = messages_.find(number); message != messages_.end()) {
+    message->second.arrived = now();
+    last_arrivals_[id(message->second.to)] = message->second;
+  }
+}
 
 void Trace::OnLost(uint64_t number, Lost why) {
   Add(EventType::kLost, {{field::kN, number}, {field::kWhy, std::string(NameOf(why))}});

@@ -112,9 +112,11 @@ class Trace : public SimObserver {
   size_t size() const { return size_; }
   bool full() const { return full_; }
   const std::string& events() const { return events_; }
-  // Returns all events except the most frequent ones: "apply", "core", and messages other than error replies and
-  // late arrivals.
+  // Returns all events except the most frequent ones: "apply", "core", and messages other than error replies, late
+  // arrivals and losses by the action "drop_message".
   const TraceEvents& notable_events() const { return notable_events_; }
+  // Returns the time of every event.
+  const std::vector<Duration>& times() const { return times_; }
 
   // Stops updating summary(). The statistics must not include the final phase of a run, in which all faults are healed
   // and all keys are read back.
@@ -171,6 +173,12 @@ class Trace : public SimObserver {
     Term previous;  // the term of the preceding entry
   };
 
+  struct SentMessage {
+    int to = 0;
+    Duration request_time{};  // see TraceEvent::request_time
+    Duration arrived{};
+  };
+
   Node& of(int node) { return nodes_[static_cast<size_t>(node)]; }
   void NoteDurable(int node, const RaftCore& core);
   void NoteConfiguration(int node, const RaftCore& core);
@@ -181,7 +189,10 @@ class Trace : public SimObserver {
   std::vector<Node> nodes_;
   std::string events_;
   TraceEvents notable_events_;
-  std::map<LogPosition, KnownEntry> entries_;  // every entry that was ever in a log
+  std::vector<Duration> times_;
+  std::map<uint64_t, SentMessage> messages_;     // by number
+  std::map<NodeId, SentMessage> last_arrivals_;  // by receiver
+  std::map<LogPosition, KnownEntry> entries_;    // every entry that was ever in a log
   std::vector<std::pair<NodeId, NodeId>> cut_links_;
   size_t size_ = 0;
   uint64_t step_ = 0;

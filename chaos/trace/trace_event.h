@@ -221,6 +221,8 @@ struct TraceEvent : TraceFields {
   size_t position = 0;  // index in the trace's list of events
   Duration time{};
   EventType type{};
+  // Set if the node reacts to a message: when that message was sent, or for a reply, its request.
+  std::optional<Duration> request_time = {};
 };
 
 using TraceEvents = std::vector<TraceEvent>;

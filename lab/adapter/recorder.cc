@@ -356,6 +356,7 @@ LabResult RunRecorder::Finish() {
   }
   result.trace = TraceDocument(experiment_, *this, result);
   result.events = notable_events();
+  result.times = times();
   return result;
 }
 

@@ -21,9 +21,9 @@ std::string BoxesText(const std::vector<ShownEntry>& entries, uint64_t commit) {
   uint64_t previous = 0;
   for (const ShownEntry& entry : entries) {
     const char* mark = entry.focus ? "*" : "";
-    const bool committed = entry.index <= commit;
-    absl::StrAppend(&text, entry.index > previous + 1 ? ".." : "", committed ? "[" : "(", entry.term,
-                    entry.text.empty() ? "" : " ", mark, entry.text, mark, committed ? "]" : ")");
+    const std::string brackets = entry.believed ? "{}" : entry.index <= commit ? "[]" : "()";
+    absl::StrAppend(&text, entry.index > previous + 1 ? ".." : "", brackets.substr(0, 1), entry.term,
+                    entry.text.empty() ? "" : " ", mark, entry.text, mark, brackets.substr(1));
     previous = entry.index;
   }
   return text;
@@ -83,9 +83,10 @@ std::string ProtectionWords(const std::vector<std::string>& names) {
 }
 
 std::string LogLegend() {
-  return Wrapped("",
-                 "Logs: [2 k=v] is a committed entry from term 2, (2 k=v) is not committed yet, and [2] is a new "
-                 "leader's empty entry. *k=v* is the write to watch, and ! marks damage.");
+  return Wrapped(
+      "",
+      "Logs: [2 k=v] is a committed entry from term 2, (2 k=v) is not committed yet, and {2 k=v} is only "
+      "believed committed. [2] is a new leader's empty entry. *k=v* is the write to watch, and ! marks damage.");
 }
 
 std::string StepsText(const Story& story, size_t begin, size_t end) {
@@ -108,7 +109,8 @@ std::string Show(const Comparison& comparison) {
     absl::StrAppend(&text, "\n", Wrapped("", absl::StrCat("Protections that are off throughout: ", off, ".")));
   }
   if (!comparison.off) return text + RunText("The run", comparison.on.story, 0);
-  const size_t shared = comparison.first_difference.value_or(comparison.rows.size());
+  const size_t shared =
+      static_cast<size_t>(std::ranges::find(comparison.rows, false, &ComparisonRow::same) - comparison.rows.begin());
   const std::string words = ProtectionWords(comparison.document.compare);
   if (shared > 0) absl::StrAppend(&text, "\n---- In both runs\n", StepsText(comparison.off->story, 0, shared));
   return absl::StrCat(text, RunText("Without the protection: " + words, comparison.off->story, shared),

@@ -31,16 +31,14 @@ void AddArguments(Fields& fields, const Action& action) {
 // With these timings, a node's election timer runs out as soon as it has started.
 constexpr Timings kInstantTimeout{.election_timeout = 2ns, .heartbeat = 1ns};
 
-void CorruptData(SimCluster& cluster, const Action& action, int node) {
+// Returns false if the action is meant to corrupt data that the node does not have.
+bool CorruptData(SimCluster& cluster, const Action& action, const std::vector<int>& nodes) {
+  if (action.what == Type::kFlipMemory) return cluster.FlipMemoryBit(nodes[0], action.key);
+  if (action.what != Type::kFlipBit && action.what != Type::kBadSector) return true;
   const auto damage =
       action.what == Type::kBadSector ? SimDisk::Damage::kUnreadableSector : SimDisk::Damage::kFlippedBit;
-  if (action.what == Type::kFlipMemory) {
-    cluster.FlipMemoryBit(node, action.key);
-  } else if (action.text.empty()) {
-    cluster.DamageFile(node, damage, DamagedFiles::kLogAndSnapshots);
-  } else {
-    cluster.DamageText(node, damage, action.text);
-  }
+  return action.text.empty() ? !cluster.DamageFile(nodes[0], damage, DamagedFiles::kLogAndSnapshots).empty()
+                             : cluster.DamageText(nodes[0], damage, action.text);
 }
 
 }  // namespace
@@ -81,8 +79,8 @@ void ActionPerformer::Perform(size_t number) {
     trace_.Add(EventType::kAction, fields);
     return clients_.StartOperation(action, -1);
   }
-  if (!nodes || !plan) {
-    fields.Set(field::kWhy, "not done: there is no leader");
+  if (!nodes || !plan || !CorruptData(cluster_, action, *nodes)) {
+    fields.Set(field::kWhy, nodes && plan ? "not done: it finds nothing to damage" : "not done: there is no leader");
     trace_.Add(EventType::kAction, fields);
     return;
   }
@@ -151,7 +149,7 @@ void ActionPerformer::Execute(const Action& action, const std::vector<int>& node
     case Type::kFlipBit:
     case Type::kFlipMemory:
     case Type::kBadSector:
-      return CorruptData(cluster_, action, node);
+      return;  // Perform has done the damage already, because its event says whether there was any
     case Type::kHeal:
       return node < 0 ? cluster_.HealLinks() : Heal(node);
     case Type::kSnapshot:

@@ -57,6 +57,7 @@ LabResult ExperimentRunner::Run(const OnProgress& on_progress) {
   result.simulator_events = scheduler_.events();
   result.trace = TraceDocument(experiment_, *this, result, actions_.cast());
   result.events = notable_events();
+  result.times = times();
   return result;
 }
 

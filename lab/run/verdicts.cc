@@ -71,12 +71,15 @@ std::vector<LabVerdict> Verdicts::Judge(const EndOfRun& end, TraceSummary& summa
   if (is_random) add(kProgress, liveness_violation_);
 
   for (const auto& [guarantee, found] : CheckFinalGuarantees(end.history, clients_.acknowledged(), end.logs)) {
+    const std::string_view name = guarantee.name;
+    // The responses to random clients do not say at which index a write is. These two checks therefore miss their
+    // writes, and cannot claim that a random run has passed.
+    if (is_random && found.empty() && (name == kDurability.name || name == kOneWritePerIndex.name)) continue;
     Finding finding = FindingOf(found, end);
-    if (std::string_view(guarantee.name) == kDurability.name) {
+    if (name == kDurability.name) {
       const size_t lost = ExplainLostWrites(found, *end.logs, finding);
-      // The responses to random clients do not say at which index a write is, so their writes are not checked here.
       if (!is_random) summary.lost = lost;
-    } else if (std::string_view(guarantee.name) == kLogMatching.name && !found.empty()) {
+    } else if (name == kLogMatching.name && !found.empty()) {
       finding.events = safety_violation_.events;
       finding.headline = "The nodes keep different data at the same place in their logs, and none of them notices.";
     }

@@ -45,12 +45,20 @@ Experiment FailingExperiment(const std::vector<std::string>& off, std::string_vi
   return FirstFailingSeed(off, 150, Verdict::kLiveness, report).value().experiment;
 }
 
-// The page "Find a bug" shows these figures.
-TEST(ExhaustiveQuickBugs, AreFoundWithinTheStatedNumberOfSeeds) {
+// The page "Find a bug" shows these figures, and the story of the first failing seed.
+TEST(ExhaustiveQuickBugs, AreFoundWithinTheStatedNumberOfSeedsAndToldInPlainWords) {
   const auto bugs = nlohmann::json::parse(std::ifstream(RAFTLY_TEST_SOURCE_DIR "/../../lab/quick_bugs.json"));
   ASSERT_GT(bugs.size(), 20u);
   for (const auto& bug : bugs) {
-    EXPECT_TRUE(FirstFailingSeed(bug.at("off"), bug.at("within"))) << "correct lab/quick_bugs.json: " << bug;
+    SCOPED_TRACE(absl::StrCat("correct lab/quick_bugs.json: ", bug.dump()));
+    const std::optional<FailingSeed> seed = FirstFailingSeed(bug.at("off"), bug.at("within"));
+    ASSERT_TRUE(seed);
+    const auto shrunk = Shrink(seed->experiment, RunExperiment);
+    ASSERT_TRUE(shrunk.ok()) << shrunk.status();
+    EXPECT_LE(shrunk->after.faults, shrunk->before.faults);
+    EXPECT_LE(shrunk->after.operations, shrunk->before.operations);
+    EXPECT_THAT(TellStory(shrunk->experiment, RunExperiment(shrunk->experiment)).outcome,
+                Not(HasSubstr("A checker reports")));
   }
 }
 

@@ -218,6 +218,53 @@ TEST(Comparison, AlignsTheRunsAndMarksTheFirstDifferenceAndTheDecisiveMoment) {
   EXPECT_THAT(runs.on.story.outcome, HasSubstr("the client retried and succeeded"));
 }
 
+TEST(Comparison, AStepThatTheOtherStoryOnlySummarizesIsNoDifference) {
+  const Comparison runs = Compared("dead-disk-leader");
+  const ComparisonRow& row = runs.rows[runs.first_difference.value()];
+  EXPECT_THAT(runs.on.story.steps[row.on.value()].text, HasSubstr("to take over as leader"));
+}
+
+TEST(Comparison, TheDecisivePeriodShowsSomethingOfBothRuns) {
+  for (const Incident& incident : Incidents()) {
+    const Comparison runs = CompareRuns(incident.document, RunExperiment);
+    EXPECT_LT(runs.decisive->from, runs.on.result.times.back()) << incident.name;
+  }
+}
+
+// Returns the step for an action at 900 ms in a cluster that is otherwise left alone.
+StoryStep StepOfAction(const std::string& action) {
+  const Comparison runs = ComparedText(absl::StrCat(
+      R"({"experiment": {"format": 1, "nodes": 3, "seed": 1, "duration_ms": 2000, "actions": [{"at_ms": 900, )", action,
+      "}]}}"));
+  return runs.on.story.steps.at(1);
+}
+
+TEST(Story, AnnouncesTheLossOfAMessageOnlyIfItHappens) {
+  const auto drop = [](int number) {
+    return StepOfAction(absl::StrCat(R"("do": "drop_message", "number": )", number));
+  };
+  EXPECT_EQ(drop(1).text, "Dropping message 1 has no effect in this run.");
+  EXPECT_EQ(drop(1).fault, "");
+  EXPECT_EQ(drop(9000).text, "Dropping message 9000 has no effect in this run.");
+  EXPECT_EQ(drop(150).text, "The network will lose message 150.");
+}
+
+TEST(Story, ReportsNoDamageToDataThatDoesNotExist) {
+  for (const char* action : {R"("do": "flip_memory", "node": "n1", "key": "k")",
+                             R"("do": "flip_bit", "node": "n1", "text": "never written")"}) {
+    const StoryStep step = StepOfAction(action);
+    EXPECT_THAT(step.text, HasSubstr("is skipped, because it finds nothing to damage"));
+    EXPECT_THAT(step.nodes[0].faults, ElementsAre());
+  }
+}
+
+TEST(Story, ARandomRunListsNoCheckThatMissesItsWrites) {
+  const Comparison runs = ComparedText(
+      R"({"experiment": {"format": 1, "nodes": 3, "seed": 1, "duration_ms": 1, "swarm": 1, "actions": []}})");
+  for (const StoryVerdict& one : runs.on.story.verdicts) EXPECT_NE(one.verdict.checker, "durability");
+  EXPECT_THAT(runs.on.story.steps.at(0).text, HasSubstr("no random fault strikes"));
+}
+
 TEST(Comparison, MarksTheStepsOfFigure8) {
   const auto labels_of = [](const Story& story) {
     std::string labels;

@@ -35,7 +35,7 @@ TEST(Terminal, ShowsTheSharedStepsOnceAndThenEachRunWithItsOutcome) {
   EXPECT_THAT(text.substr(without), Not(HasSubstr("The network cuts")));
   EXPECT_THAT(
       text.substr(without, with - without),
-      AllOf(HasSubstr("leader    [1][1 *order-17=paid*]"), HasSubstr("Violated: the guarantee that an acknowledged"),
+      AllOf(HasSubstr("leader    [1]{1 *order-17=paid*}"), HasSubstr("Violated: the guarantee that an acknowledged"),
             HasSubstr("Outcome: The confirmed write order-17=paid is gone.")));
   EXPECT_THAT(text.substr(with), AllOf(HasSubstr("leader    [1](1 *order-17=paid*)"), Not(HasSubstr("Violated"))));
 }
