@@ -173,7 +173,7 @@ describe("the diagram", () => {
   it("opens at the decisive moment, and shares its cursor with the story", async () => {
     await open(PATH);
     await lab.openTab("Diagram");
-    const decisive = Math.round(STORY.decisive!.t);
+    const decisive = Math.round(STORY.off!.steps[STORY.rows[STORY.decisive!.row]!.off!]!.until);
     await expect.poll(cursors).toEqual([decisive, decisive]);
     await page.locator("[data-cursor]").first().waitFor();
     await page.getByRole("tabpanel", { name: "Diagram" }).getByRole("button", { name: "Previous step" }).click();

@@ -9,6 +9,10 @@ export interface StepEntry {
   text: string;
   // Whether the entry holds the client write that the experiment highlights.
   focus?: boolean;
+  // Whether the node's disk lacks the entry.
+  unsynced?: boolean;
+  // Whether the node treats the entry as committed, although it is not. See `Belief`.
+  believed?: boolean;
 }
 
 // The state of a node after a step.
@@ -27,7 +31,6 @@ export interface StepNode {
   // The last index that the node's snapshot covers.
   base: number;
   commit: number;
-  durable: number;
   last: number;
   // The last entries of the node's log, plus the entry of the highlighted write. The indexes may have a gap.
   log: StepEntry[];
@@ -38,12 +41,19 @@ export interface StepNode {
 export interface Step {
   key: string;
   kind: string;
-  // A step begins at the time `t`, and its effects are complete at the time `until`.
+  // The step's row in `Story.rows`, counted from 1.
+  number: number;
   t: number;
+  // Every view shows the step as the state after `end` events of the trace, the last of which happens at `until`. The
+  // events from the previous step's end up to `cause` only lead up to the step.
+  cause: number;
+  end: number;
   until: number;
   bad?: boolean;
   // The name of the step in the Raft paper, such as "(a)".
   label?: string;
+  // Names the step's faults and repairs, such as "crash n1 and n2; heal".
+  fault?: string;
   text: string;
   // The positions of the step's events in the trace.
   events: number[];
@@ -60,11 +70,20 @@ export interface Verdict {
   steps?: number[];
 }
 
+// A log entry that a node has treated as committed before a majority had stored it. It really is committed after
+// `until` events, or else never.
+export interface Belief {
+  index: number;
+  term: number;
+  until?: number;
+}
+
 export interface Run {
   trace: Trace;
   outcome: { text: string; bad: boolean };
   verdicts: Verdict[];
   steps: Step[];
+  beliefs: Belief[];
 }
 
 // A row of the table that compares the runs with and without the protection. For each run that has a step in this row,
@@ -80,7 +99,7 @@ export interface Story {
   first_difference?: number;
   // The most important moment: the step that proves a violation, or else the first difference between the runs, or else
   // the last step. `from` and `to` are the period that a diagram should show around that moment.
-  decisive?: { row: number; t: number; from: number; to: number };
+  decisive?: { row: number; from: number; to: number };
   // For each explanatory sentence in `document.screens`, the index in `rows` of the step that the sentence describes.
   // `row` is missing if that step did not occur.
   screens: { run: RunName; text: string; row?: number }[];

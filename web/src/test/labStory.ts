@@ -78,7 +78,7 @@ export const traceOf = (events: TraceEvent[]): Trace => ({
 
 export function nodeOf(id: string, log: StepEntry[], fields: Partial<StepNode> = {}): StepNode {
   const last = log.at(-1)?.index ?? 0;
-  const indexes = { base: 0, commit: last, durable: last, last };
+  const indexes = { base: 0, commit: last, last };
   return {
     id,
     role: "follower",
@@ -95,7 +95,18 @@ export function nodeOf(id: string, log: StepEntry[], fields: Partial<StepNode> =
 }
 
 export function stepWith(t: number, text: string, nodes: StepNode[], key = `step:${t}`): Step {
-  return { key, kind: "client", t, until: t + 1, text, events: [], nodes };
+  return {
+    key,
+    kind: "client",
+    number: 1,
+    t,
+    cause: 0,
+    end: Math.floor(t / 30) + 1,
+    until: t + 1,
+    text,
+    events: [],
+    nodes,
+  };
 }
 
 const noOp = { index: 1, term: 1, text: "" };
@@ -124,9 +135,10 @@ export const story: Story = {
     ],
     steps: [
       election,
-      stepWith(30, "n1 answers OK.", [nodeOf("n1", [noOp, write], isolated), follower], "op:1"),
-      { ...deletion, bad: true },
+      { ...stepWith(30, "n1 answers OK.", [nodeOf("n1", [noOp, write], isolated), follower], "op:1"), number: 2 },
+      { ...deletion, bad: true, number: 4 },
     ],
+    beliefs: [],
   },
   on: {
     trace,
@@ -137,7 +149,8 @@ export const story: Story = {
       stepWith(30, "n1 stays silent.", [nodeOf("n1", [noOp, write], { ...isolated, commit: 1 }), follower]),
       stepWith(50, "The client gives up.", [nodeOf("n1", [noOp, write], { ...isolated, commit: 1 }), follower]),
       deletion,
-    ],
+    ].map((step, row) => ({ ...step, number: row + 1 })),
+    beliefs: [],
   },
   rows: [
     { on: 0, off: 0, same: true },
@@ -146,7 +159,7 @@ export const story: Story = {
     { on: 3, off: 2, same: true },
   ],
   first_difference: 1,
-  decisive: { row: 3, t: 60, from: 20, to: 70 },
+  decisive: { row: 3, from: 20, to: 70 },
   screens: [
     { run: "off", text: "The isolated leader confirms the write.", row: 1 },
     { run: "off", text: "The network is repaired." },

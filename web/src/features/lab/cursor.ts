@@ -1,7 +1,7 @@
 // The selection that the list of steps and the diagrams share: a step, a time, and the run (with or without the
 // protection) to which they belong.
 import type { RunName } from "@/api/lab";
-import type { Story } from "@/api/story";
+import type { Step, Story } from "@/api/story";
 import type { Place } from "@/features/lab/address/useAddress";
 import { rowAt, runNamesOf, stepOf } from "@/features/lab/story/rows";
 
@@ -9,26 +9,30 @@ export interface Cursor {
   row: number | undefined;
   run: RunName;
   t: number;
+  // Set if the cursor stands at the end of this step. A time cannot say that, because several steps can share it.
+  step?: Step;
 }
 
 type Selection = Pick<Place, "row" | "moment">;
 
-// Selects a row of the table that compares the runs with and without the protection. The cursor moves to the end of the
-// step that the `preferred` run has in that row. If there is no such step, the other run's step is used.
-export function selectRow(story: Story, row: number, preferred: RunName = "off"): Required<Selection> {
-  const run = [preferred, ...runNamesOf(story)].find((name) => stepOf(story, row, name));
-  return run ? { row, moment: { run, t: stepOf(story, row, run)!.until } } : { row: undefined, moment: undefined };
-}
+// Selects a row of the table that compares the runs with and without the protection.
+export const selectRow = (row: number, run: RunName = "off"): Required<Selection> => ({ row, moment: { run } });
 
 export const selectTime = (story: Story, t: number, run: RunName): Selection => ({
   row: rowAt(story, run, t),
   moment: { t, run },
 });
 
-// Returns the cursor for a selection. By default, the cursor is at the most important moment, such as a violation.
-export function cursorOf(story: Story, selection: Selection): Cursor {
-  const row = selection.row !== undefined && selection.row < story.rows.length ? selection.row : undefined;
-  const moment = selection.moment ?? (row === undefined ? undefined : selectRow(story, row).moment);
-  if (moment) return { row, t: moment.t, run: story[moment.run] ? moment.run : "on" };
-  return { row: story.decisive?.row, t: story.decisive?.t ?? 0, run: runNamesOf(story)[0]! };
+// Returns the cursor for a selection. By default, the cursor is at the most important step, such as a violation. If the
+// selected run has no step in the selected row, the other run's step is used.
+export function cursorOf(story: Story, { row: wanted, moment }: Selection): Cursor {
+  const selected = wanted !== undefined && wanted < story.rows.length ? wanted : undefined;
+  const runs = [...(moment && story[moment.run] ? [moment.run] : []), ...runNamesOf(story)];
+  if (moment?.t !== undefined) return { row: selected, run: runs[0]!, t: moment.t };
+  const row = selected ?? story.decisive?.row;
+  for (const run of runs) {
+    const step = stepOf(story, row ?? -1, run);
+    if (step) return { row, run, t: step.until, step };
+  }
+  return { row, run: runs[0]!, t: 0 };
 }

@@ -6,8 +6,8 @@ import { formatAddress, parseAddress, type Address } from "@/features/lab/addres
 import { LAB_PATH } from "@/features/lab/address/paths";
 
 export interface Place extends Address {
-  // The selected time, and the run (with or without the protection) in which it was selected. Not stored in the URL.
-  moment?: { t: number; run: RunName } | undefined;
+  // The selected run (with or without the protection), and a time unless a step is selected. Not stored in the URL.
+  moment?: { t?: number; run: RunName } | undefined;
   // The number of edits that Undo can revert.
   edits: number;
 }

@@ -6,8 +6,8 @@ import { SPEEDS, usePlay } from "@/features/lab/diagram/usePlay";
 interface DiagramControlsProps {
   cursor: Cursor;
   end: number;
-  // The number of steps that the buttons "Previous step" and "Next step" move through.
-  rows: number;
+  // The rows in which the cursor's run has a step.
+  rows: number[];
   onTime: (t: number) => void;
   onRow: (row: number) => void;
   onZoom: (factor: number) => void;
@@ -17,12 +17,13 @@ interface DiagramControlsProps {
 export function DiagramControls({ cursor, end, rows, onTime, onRow, onZoom, onWholeRun }: DiagramControlsProps) {
   const play = usePlay(end, cursor.t, onTime);
   const row = cursor.row ?? -1;
+  const [previous, next] = [rows.findLast((other) => other < row), rows.find((other) => other > row)];
   return (
     <div className="flex flex-wrap items-center gap-1.5 text-[0.8125rem]">
-      <Button disabled={row <= 0} onClick={() => onRow(row - 1)}>
+      <Button disabled={previous === undefined} onClick={() => onRow(previous!)}>
         Previous step
       </Button>
-      <Button disabled={row >= rows - 1} onClick={() => onRow(row + 1)}>
+      <Button disabled={next === undefined} onClick={() => onRow(next!)}>
         Next step
       </Button>
       <Button className="w-16" onClick={play.toggle}>

@@ -12,7 +12,7 @@ import { RunDiagram } from "@/features/lab/diagram/RunDiagram";
 import { StatePanel } from "@/features/lab/diagram/StatePanel";
 import { TraceReplay } from "@/features/lab/diagram/traceReplay";
 import { dropMessage } from "@/features/lab/editor/edits";
-import { runNamesOf, type RunTitles } from "@/features/lab/story/rows";
+import { runNamesOf, stepsOf, type RunTitles } from "@/features/lab/story/rows";
 
 // The events that prove a violation, as positions in the trace of one run.
 export interface Evidence {
@@ -27,7 +27,7 @@ interface DiagramsProps {
   cursor: Cursor;
   evidence: Evidence | undefined;
   onTime: (t: number, run: RunName) => void;
-  onRow: (row: number) => void;
+  onRow: (row: number, run: RunName) => void;
   // Adds an action to the experiment. Undefined if the experiment cannot be edited.
   onAction: ((action: Action) => void) | undefined;
 }
@@ -42,7 +42,7 @@ export function Diagrams({ story, titles, cursor, evidence, onTime, onRow, onAct
     [story],
   );
   const end = Math.max(...runs.map(({ diagram }) => diagram.end));
-  const decisive = story.decisive ? { begin: story.decisive.from, end: story.decisive.to } : { begin: 0, end };
+  const decisive = { begin: story.decisive?.from ?? 0, end: Math.min(story.decisive?.to ?? end, end) };
   const [view, setView] = useState<View>(decisive);
   const [message, setMessage] = useState<{ run: RunName; number: number | undefined }>();
 
@@ -69,9 +69,9 @@ export function Diagrams({ story, titles, cursor, evidence, onTime, onRow, onAct
       <DiagramControls
         cursor={cursor}
         end={end}
-        rows={story.rows.length}
+        rows={stepsOf(story, cursor.run).map(({ row }) => row)}
         onTime={moveCursor}
-        onRow={onRow}
+        onRow={(row) => onRow(row, cursor.run)}
         onZoom={(factor) => setView(zoomed(view, cursor.t, factor, end))}
         onWholeRun={() => setView({ begin: 0, end })}
       />
@@ -80,7 +80,7 @@ export function Diagrams({ story, titles, cursor, evidence, onTime, onRow, onAct
           key={name}
           story={story}
           run={name}
-          selectedRow={cursor.row}
+          selectedRow={cursor.step && cursor.row}
           evidence={evidence?.run === name ? evidence.events : undefined}
           diagram={diagram}
           name={titles[name]}
@@ -99,7 +99,7 @@ export function Diagrams({ story, titles, cursor, evidence, onTime, onRow, onAct
         message to inspect {onAction && "or drop "}it.
       </p>
       <div className="grid items-start gap-4 text-[0.8125rem] @2xl:grid-cols-2">
-        <StatePanel nodes={current.replay.at(cursor.t)} cursor={cursor.t} which={titles[cursor.run]} />
+        <StatePanel run={story[cursor.run]!} replay={current.replay} cursor={cursor} which={titles[cursor.run]} />
         <MessagePanel
           run={current}
           cursor={cursor.t}

@@ -16,6 +16,9 @@ const SHOWN = 6;
 // Message fields that the heading already shows. They are omitted from the details below it.
 const HEADER_FIELDS = new Set(["t", "s", "e", "n", "from", "to", "kind"]);
 
+const fateOf = ({ lost, arrived, until }: Message): string =>
+  lost ? `lost (${lost})` : arrived ? `arrived at ${until.toFixed(1)}` : "still in flight when the run ends";
+
 export function MessagePanel({ run, cursor, chosen, onLose }: MessagePanelProps) {
   const { diagram, trace } = run;
   const picked = chosen === undefined ? undefined : diagram.messages.find(({ number }) => number === chosen);
@@ -36,7 +39,7 @@ export function MessagePanel({ run, cursor, chosen, onLose }: MessagePanelProps)
                 {message.number} {message.kind}
               </b>{" "}
               {diagram.nodes[message.from]} → {diagram.nodes[message.to]}, sent at {message.sent.toFixed(1)},{" "}
-              {message.lost ? `lost (${message.lost})` : `arrived at ${message.until.toFixed(1)}`}
+              {fateOf(message)}
               <span className="block text-muted">{fields(message)}</span>
             </span>
             {onLose && !message.lost && (

@@ -4,22 +4,22 @@ import type { RunName } from "@/api/lab";
 import type { Story } from "@/api/story";
 import { classNames } from "@/components/classNames";
 import { Diagram } from "@/features/lab/diagram/Diagram";
-import { formatTime, stepsOf } from "@/features/lab/story/rows";
+import { formatTime, stepOf } from "@/features/lab/story/rows";
 import { StepText } from "@/features/lab/story/StepText";
 
 interface RunDiagramProps extends Omit<ComponentProps<typeof Diagram>, "steps" | "highlighted"> {
   story: Story;
   run: RunName;
+  // Set if the cursor stands at the end of a step in this row.
   selectedRow: number | undefined;
   // The trace events that prove a violation. If undefined, the diagram highlights the events of the step at the cursor.
   evidence: number[] | undefined;
 }
 
 export function RunDiagram({ story, run, selectedRow, evidence, ...diagram }: RunDiagramProps) {
-  const steps = useMemo(() => stepsOf(story, run), [story, run]);
-  const marks = useMemo(() => steps.map(({ row, step }) => ({ t: step.t, number: row + 1, bad: !!step.bad })), [steps]);
-  const current = steps.findLast(({ row, step }) => step.t <= diagram.cursor || row === selectedRow);
-  const highlighted = useMemo(() => new Set(evidence ?? current?.step.events), [evidence, current]);
+  const { steps } = story[run]!;
+  const current = stepOf(story, selectedRow ?? -1, run) ?? steps.findLast(({ t }) => t <= diagram.cursor);
+  const highlighted = useMemo(() => new Set(evidence ?? current?.events), [evidence, current]);
   return (
     <section aria-label={diagram.name}>
       <h2
@@ -30,14 +30,14 @@ export function RunDiagram({ story, run, selectedRow, evidence, ...diagram }: Ru
       >
         {diagram.name}
       </h2>
-      <Diagram {...diagram} steps={marks} highlighted={highlighted} />
+      <Diagram {...diagram} steps={steps} highlighted={highlighted} />
       <p className="mt-1 min-h-[2lh] text-[0.8125rem] @max-2xl:min-h-[4lh]">
         {current && (
           <>
             <b className="font-semibold">
-              Step {current.row + 1}, at {formatTime(current.step.t)}:
+              Step {current.number}, at {formatTime(current.t)}:
             </b>{" "}
-            <StepText step={current.step} />
+            <StepText step={current} />
           </>
         )}
       </p>

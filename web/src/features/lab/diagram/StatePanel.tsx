@@ -1,10 +1,13 @@
-// Shows the state of every node at the selected time.
+// Shows the state of every node at the cursor.
+import type { Run } from "@/api/story";
 import type { LogEntry } from "@/api/traceEvents";
 import { classNames } from "@/components/classNames";
 import { Panel } from "@/components/Panel";
-import { getNonVoterRole } from "@/features/lab/diagram/members";
+import type { Cursor } from "@/features/lab/cursor";
+import { describeRole, getNonVoterRole } from "@/features/lab/diagram/members";
 import { formatConfiguration } from "@/state/configuration";
-import type { ReplayedNode } from "@/features/lab/diagram/traceReplay";
+import { isOnDisk, shownRole, type ReplayedNode, type TraceReplay } from "@/features/lab/diagram/traceReplay";
+import { isOnlyBelieved } from "@/features/lab/story/beliefs";
 
 const COLOURS: Record<string, string> = {
   Leader: "text-leader",
@@ -14,13 +17,19 @@ const COLOURS: Record<string, string> = {
 };
 const ENTRIES = 6;
 
-function Entry({ node, entry: [index, term, command] }: { node: ReplayedNode; entry: LogEntry }) {
-  const durable = index <= node.durable;
-  const committed = index <= node.commit;
+interface NodeProps {
+  node: ReplayedNode;
+  isBelieved: (entry: LogEntry) => boolean;
+}
+
+function Entry({ node, entry, isBelieved }: NodeProps & { entry: LogEntry }) {
+  const [index, term, command] = entry;
+  const [onDisk, committed] = [isOnDisk(node, entry), index <= node.commit];
+  const believed = committed && isBelieved(entry);
   return (
     <li
-      className={classNames("flex gap-2 font-mono text-2xs", !committed && "text-muted", !durable && "italic")}
-      title={`${committed ? "committed" : "not committed"}, ${durable ? "durable" : "not durable yet"}`}
+      className={classNames("flex gap-2 font-mono text-2xs", !committed && "text-muted", !onDisk && "italic")}
+      title={`${believed ? "believed " : committed ? "" : "not "}committed, ${onDisk ? "" : "not "}on disk`}
     >
       <span className="w-6 shrink-0 text-right">{index}</span>
       <span className="w-6 shrink-0">t{term}</span>
@@ -28,35 +37,36 @@ function Entry({ node, entry: [index, term, command] }: { node: ReplayedNode; en
         {committed ? "" : "○ "}
         {command}
       </span>
+      {believed && <span className="shrink-0 text-down">believed committed</span>}
     </li>
   );
 }
 
-function NodeState({ node }: { node: ReplayedNode }) {
-  const role = !node.up ? "down" : node.paused ? "paused" : node.role;
+function NodeState({ node, isBelieved }: NodeProps) {
+  const role = shownRole(node);
   const log = node.log.slice(-ENTRIES);
   const left = node.log.length - log.length;
-  const nonVoterRole = node.members && getNonVoterRole(node.id, node.members);
+  const nonVoterRole = getNonVoterRole(node.id, node.members);
   const registers = Object.entries(node.registers);
   return (
     <li className="rounded-md border border-line p-2">
       <p className="flex flex-wrap items-baseline gap-x-2">
         <b>{node.id}</b>
-        <span className={COLOURS[role] ?? "text-down"}>{role}</span>
+        <span className={COLOURS[role] ?? "text-down"}>{describeRole(role)}</span>
         {nonVoterRole && (
           <span className="rounded-md border border-line px-1 text-2xs text-delayed">{nonVoterRole}</span>
         )}
         <span className="text-xs text-muted">
           term {node.term}
-          {node.vote && `, voted for ${node.vote}`}, committed {node.commit}, applied {node.applied}
+          {node.vote && `, voted for ${node.vote}`}, commit index {node.commit}, applied {node.applied}
         </span>
       </p>
-      {node.members && <p className="text-2xs text-muted">members: {formatConfiguration(node.members)}</p>}
+      <p className="text-2xs text-muted">members: {formatConfiguration(node.members)}</p>
       <ul className="mt-1">
         {node.base > 0 && <li className="text-2xs text-muted">snapshot up to index {node.base}</li>}
         {left > 0 && <li className="text-2xs text-muted">{left} earlier entries</li>}
         {log.map((entry) => (
-          <Entry key={entry[0]} node={node} entry={entry} />
+          <Entry key={entry[0]} node={node} entry={entry} isBelieved={isBelieved} />
         ))}
       </ul>
       {registers.length > 0 && (
@@ -71,13 +81,24 @@ function NodeState({ node }: { node: ReplayedNode }) {
   );
 }
 
-export function StatePanel({ nodes, cursor, which }: { nodes: ReplayedNode[]; cursor: number; which: string }) {
+interface StatePanelProps {
+  run: Run;
+  replay: TraceReplay;
+  cursor: Cursor;
+  which: string;
+}
+
+export function StatePanel({ run, replay, cursor: { t, step }, which }: StatePanelProps) {
+  const count = step?.end ?? replay.count(t);
   return (
-    <Panel title={`Nodes at ${cursor.toFixed(1)} ms`}>
-      <p className="px-3 pb-1.5 text-xs text-muted">{which}</p>
+    <Panel title={`Nodes at ${t.toFixed(1)} ms`}>
+      <p className="px-3 pb-1.5 text-xs text-muted">
+        {which}
+        {step && `, after step ${step.number}`}
+      </p>
       <ul className="flex flex-col gap-1.5 px-3 pb-3">
-        {nodes.map((node) => (
-          <NodeState key={node.id} node={node} />
+        {replay.after(count).map((node) => (
+          <NodeState key={node.id} node={node} isBelieved={(entry) => isOnlyBelieved(run.beliefs, entry, count)} />
         ))}
       </ul>
     </Panel>

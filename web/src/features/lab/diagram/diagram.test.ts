@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import type { TraceEvent } from "@/api/traceEvents";
 import { diagramOf, inFlight, type Call } from "@/features/lab/diagram/diagramData";
 import { placeCalls } from "@/features/lab/diagram/drawCalls";
+import { placeFaultLabels } from "@/features/lab/diagram/drawFaultLabels";
 import { lineOf, messageAt, styleOf } from "@/features/lab/diagram/drawMessages";
 import { laneOf, moved, timeOf, viewAround, xOf, zoomed } from "@/features/lab/diagram/geometry";
 import { TraceReplay } from "@/features/lab/diagram/traceReplay";
@@ -18,7 +19,7 @@ const trace = traceOf([
   { t: 13, e: "sent", n: 2, from: "n1", to: "n2", kind: "append" },
   { t: 14, e: "lost", n: 2, why: "cut" },
   { t: 15, e: "log", node: "n1", entries: [[1, 4, "put k=new"]] },
-  { t: 16, e: "durable", node: "n1", index: 1, term: 4, voted_for: "n1" },
+  { t: 16, e: "disk", node: "n1", what: "synced", bytes: 40 },
   { t: 17, e: "commit", node: "n1", index: 1 },
   { t: 18, e: "apply", node: "n1", index: 1, term: 4, key: "k", value: "new" },
   { t: 20, e: "call", op: 0, client: 0, attempt: 1, node: "n1", do: "get", key: "k", text: "get k" },
@@ -51,6 +52,8 @@ describe("a diagram", () => {
       done(30, 2, "heal"),
       done(40, 3, "slow_disk", "n1"),
       done(50, 4, "cut", "n1", "n2"),
+      done(60, 5, "heal", "n1"),
+      { t: 60, e: "links", cut: [] },
       { t: 90, e: "closing" },
     ]);
     faults.experiment = {
@@ -66,8 +69,8 @@ describe("a diagram", () => {
     expect(diagramOf(faults).faultIntervals).toEqual([
       { begin: 10, end: 30, node: 1 },
       { begin: 20, end: 40, node: 0 },
-      { begin: 50, end: 90, node: 0 },
-      { begin: 50, end: 90, node: 1 },
+      { begin: 50, end: 60, node: 0 },
+      { begin: 50, end: 60, node: 1 },
     ]);
   });
   it("finds the messages in flight at a given time", () => {
@@ -115,17 +118,22 @@ describe("a diagram", () => {
 describe("a replayed trace", () => {
   const replay = new TraceReplay(trace);
   it("returns the state of every node at a given time", () => {
-    expect(replay.at(14)[0]).toMatchObject({ role: "Leader", term: 4, log: [], commit: 0 });
-    expect(replay.at(18)[0]).toMatchObject({ durable: 1, commit: 1, applied: 1, registers: { k: "new" } });
-    expect(replay.at(100)[0]).toMatchObject({ up: false });
-    expect(replay.at(39)[1]).toMatchObject({ base: 4, log: [[5, 3, "put k=v"]], vote: "n2" });
-    expect(replay.at(40)[1]).toMatchObject({ log: [], durable: 4 });
+    expect(replay.after(replay.count(14))[0]).toMatchObject({ role: "Leader", term: 4, log: [], commit: 0 });
+    expect(replay.after(replay.count(18))[0]).toMatchObject({
+      synced: 1,
+      commit: 1,
+      applied: 1,
+      registers: { k: "new" },
+    });
+    expect(replay.after(replay.count(100))[0]).toMatchObject({ up: false });
+    expect(replay.after(replay.count(39))[1]).toMatchObject({ base: 4, log: [[5, 3, "put k=v"]], vote: "n2" });
+    expect(replay.after(replay.count(40))[1]).toMatchObject({ log: [], synced: 4 });
   });
   it("returns the same state from any checkpoint", () => {
     const many = traceOf(Array.from({ length: 2000 }, (_, i) => ({ t: i, e: "commit", node: "n1", index: i + 1 })));
     const long = new TraceReplay(many);
-    for (const t of [0, 499, 500, 501, 1999]) expect(long.at(t)[0]!.commit).toBe(t + 1);
-    expect(long.at(-1)[0]!.commit).toBe(0);
+    for (const t of [0, 499, 500, 501, 1999]) expect(long.after(long.count(t))[0]!.commit).toBe(t + 1);
+    expect(long.after(long.count(-1))[0]!.commit).toBe(0);
   });
 });
 
@@ -157,6 +165,21 @@ describe("the geometry of a diagram", () => {
     const placed = placeCalls([10, 11, 12, 13, 50, 99].map(call), frame, () => 100);
     expect(placed.map(({ row, labelX }) => labelX && row)).toEqual([0, 1, 2, undefined, 0, 0]);
     expect(placed.at(-1)!.labelX).toBe(frame.width - 100);
+  });
+  it("zooms around the middle if the cursor is out of view", () => {
+    expect(zoomed({ begin: 400, end: 600 }, 100, 2, 1000)).toEqual({ begin: 300, end: 700 });
+    expect(zoomed({ begin: 400, end: 600 }, 900, 0.5, 1000)).toEqual({ begin: 450, end: 550 });
+  });
+  it("gives close faults one label that names them all", () => {
+    const labels = (...times: number[]) =>
+      placeFaultLabels(
+        times.map((t, index) => ({ t, number: index + 1, fault: `crash n${index + 1}` })),
+        frame,
+        (text) => text.length * 10,
+      ).map(({ text }) => text);
+    expect(labels(10, 11, 60)).toEqual(["crash n1, then crash n2", "crash n3"]);
+    expect(labels(85, 99)).toEqual(["crash n1, then crash n2"]);
+    expect(labels(10, 11, 12, 13, 14)).toEqual(["steps 1 to 5"]);
   });
   it("shows all evidence with a margin", () => {
     expect(viewAround([700, 2700], 2800)).toEqual({ begin: 400, end: 2800 });

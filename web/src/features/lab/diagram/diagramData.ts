@@ -1,13 +1,8 @@
 // Extracts what a diagram shows, such as messages, node roles and faults, from the event trace of a simulated run.
 import type { Trace } from "@/api/lab";
-import { nodeOfEvent, type TraceEvent } from "@/api/traceEvents";
-import {
-  isSpare,
-  EMPTY_CONFIGURATION,
-  getNonVoterRole,
-  describeMembershipRequest,
-} from "@/features/lab/diagram/members";
-import { configurationOf } from "@/state/configuration";
+import { nodeOfEvent } from "@/api/traceEvents";
+import { getNonVoterRole } from "@/features/lab/diagram/members";
+import { applyEvent, initialNodes, shownRole, type ReplayedNode } from "@/features/lab/diagram/traceReplay";
 import { getFaultIntervals, type FaultInterval } from "@/features/lab/diagram/faultIntervals";
 
 export interface Message {
@@ -17,6 +12,7 @@ export interface Message {
   sent: number;
   // The time at which the message arrived or was lost; the end of the trace if neither happened.
   until: number;
+  arrived?: boolean;
   lost?: string;
   kind: string;
   // Whether the message is a heartbeat or the response to one.
@@ -27,8 +23,9 @@ export interface Message {
 export interface RoleInterval {
   begin: number;
   end: number;
-  // The node's role, such as "Leader"; "down" or "paused" if the node is not running.
+  // The node's role, such as "Leader"; see shownRole.
   role: string;
+  // The node's term when the interval begins.
   term: number;
   // The node's membership as the node itself sees it, such as "learner" or "not a member". Undefined for a regular
   // voter.
@@ -64,17 +61,7 @@ export interface DiagramData {
   calls: Call[];
   marks: Mark[];
   faultIntervals: FaultInterval[];
-  actions: { t: number; label: string; event: number }[];
 }
-
-function actionLabel(event: TraceEvent<"action">): string {
-  const request = describeMembershipRequest(event);
-  return [event.do, ...(event.nodes ?? []), request && `(${request})`, event.why && `(${event.why})`]
-    .filter(Boolean)
-    .join(" ");
-}
-
-const CLIENTS = new Set(["put", "get", "add", "append", "delete"]);
 
 export function diagramOf(trace: Trace): DiagramData {
   const nodeIndex = new Map(trace.nodes.map((id, index) => [id, index]));
@@ -85,24 +72,26 @@ export function diagramOf(trace: Trace): DiagramData {
   const latestAttempts = new Map<number, Call>();
   const roleIntervals: RoleInterval[][] = trace.nodes.map(() => []);
   const marks: Mark[] = [];
-  const actions: DiagramData["actions"] = [];
-  const empty = getNonVoterRole("", EMPTY_CONFIGURATION);
-  const open: RoleInterval[] = trace.nodes.map((_, nodeIndex) => ({
-    begin: 0,
+  const nodes = initialNodes(trace);
+  const intervalOf = (node: ReplayedNode, begin: number): RoleInterval => ({
+    begin,
     end,
-    role: "down",
-    term: 0,
-    ...(isSpare(trace, nodeIndex) && { nonVoterRole: empty }),
-  }));
-
-  const change = (node: number, t: number, to: Partial<RoleInterval>) => {
-    const before = open[node]!;
-    if (t > before.begin) roleIntervals[node]!.push({ ...before, end: t });
-    open[node] = { ...before, ...to, begin: t, end };
-  };
+    role: shownRole(node),
+    term: node.term,
+    nonVoterRole: getNonVoterRole(node.id, node.members),
+  });
+  const open = nodes.map((node) => intervalOf(node, 0));
 
   trace.events.forEach((event, index) => {
     const node = at(nodeOfEvent(event));
+    if (node >= 0) {
+      applyEvent(nodes[node]!, event, trace);
+      const [before, now] = [open[node]!, intervalOf(nodes[node]!, event.t)];
+      if (now.role !== before.role || now.nonVoterRole !== before.nonVoterRole) {
+        if (event.t > before.begin) roleIntervals[node]!.push({ ...before, end: event.t });
+        open[node] = now;
+      }
+    }
     switch (event.e) {
       case "sent":
         messages.set(event.n, {
@@ -122,32 +111,16 @@ export function diagramOf(trace: Trace): DiagramData {
         // A duplicated message arrives more than once. Its line ends at the first arrival.
         if (message && message.until === end) message.until = event.t;
         if (message && event.e === "lost") message.lost = event.why;
+        else if (message) message.arrived = true;
         break;
       }
-      case "recovered":
-        change(node, event.t, {
-          role: "Follower",
-          term: event.term,
-          nonVoterRole: open[node]!.nonVoterRole === empty ? empty : undefined,
-        });
-        break;
-      case "members": {
-        const nonVoterRole = getNonVoterRole(trace.nodes[node]!, configurationOf(event));
-        if (nonVoterRole !== open[node]!.nonVoterRole) change(node, event.t, { nonVoterRole });
+      case "members":
         marks.push({ t: event.t, node, what: "members", event: index });
         break;
-      }
       case "change":
         if (event.outcome !== "ok") marks.push({ t: event.t, node, what: "no_change", event: index });
         break;
-      case "role":
-        change(node, event.t, { role: event.role, term: event.term });
-        break;
       case "process":
-        if (event.what === "paused") change(node, event.t, { role: "paused" });
-        else if (event.what === "resumed") change(node, event.t, { role: "Follower" });
-        else if (event.what === "lost_directory") change(node, event.t, { nonVoterRole: empty });
-        else if (event.what !== "started" && event.what !== "aborted") change(node, event.t, { role: "down" });
         if (event.what !== "started" || event.t > 0) marks.push({ t: event.t, node, what: event.what, event: index });
         break;
       case "disk":
@@ -171,12 +144,6 @@ export function diagramOf(trace: Trace): DiagramData {
         call.label += ` → ${event.text}`;
         break;
       }
-      case "action":
-        if (!CLIENTS.has(event.do)) actions.push({ t: event.t, label: actionLabel(event), event: index });
-        break;
-      case "fault":
-        actions.push({ t: event.t, label: event.what, event: index });
-        break;
     }
   });
   open.forEach((roleInterval, node) => roleIntervals[node]!.push(roleInterval));
@@ -189,7 +156,6 @@ export function diagramOf(trace: Trace): DiagramData {
     calls,
     marks,
     faultIntervals: getFaultIntervals(trace, at, end),
-    actions,
   };
 }
 

@@ -1,5 +1,6 @@
 // Draws the diagram: a line for each node along the time axis, and messages as slanted lines between the nodes.
 import { drawCalls } from "@/features/lab/diagram/drawCalls";
+import { drawFaultLabels } from "@/features/lab/diagram/drawFaultLabels";
 import { drawMessages } from "@/features/lab/diagram/drawMessages";
 import {
   BOTTOM_MARGIN,
@@ -11,6 +12,7 @@ import {
   xOf,
   type Frame,
 } from "@/features/lab/diagram/geometry";
+import { describeRole } from "@/features/lab/diagram/members";
 import type { Palette } from "@/features/lab/diagram/palette";
 import type { Scene } from "@/features/lab/diagram/scene";
 
@@ -22,7 +24,7 @@ const STEP_RADIUS = 8;
 const SIGNS: Record<string, string> = { cut: "✂", members: "◆", lost_directory: "∅" };
 const HARMLESS = new Set(["resumed", "started", "members"]);
 
-const isRunning = (role: string) => role !== "down" && role !== "paused";
+const isRunning = (role: string) => !["absent", "down", "paused"].includes(role);
 
 function roleColour(palette: Palette, role: string): string {
   if (role === "Leader") return palette.leader;
@@ -61,7 +63,7 @@ function drawLanes(ctx: CanvasRenderingContext2D, scene: Scene): void {
       ctx.strokeStyle = ctx.fillStyle = roleColour(scene.palette, role);
       ctx.lineWidth = role === "Leader" ? 5 : nonVoterRole || !isRunning(role) ? 1 : 2;
       drawLine(ctx, [x1, y], [x2, y], isRunning(role) ? [] : [2, 4]);
-      const text = role === "Leader" ? `leader, term ${term}` : isRunning(role) ? nonVoterRole : role;
+      const text = role === "Leader" ? `leader, term ${term}` : isRunning(role) ? nonVoterRole : describeRole(role);
       if (!text || ctx.measureText(text).width + 12 > x2 - x1) continue;
       ctx.strokeStyle = scene.palette.panel;
       ctx.lineWidth = 3;
@@ -103,20 +105,11 @@ function drawFaults(ctx: CanvasRenderingContext2D, scene: Scene): void {
   ctx.globalAlpha = 1;
 }
 
-// Marks each action of the experiment, such as a crash, with a labelled line. Omits labels that would overlap.
-function drawActions(ctx: CanvasRenderingContext2D, scene: Scene): void {
-  ctx.strokeStyle = ctx.fillStyle = scene.palette.delayed;
-  ctx.lineWidth = 1;
-  let free = 0;
-  for (const { t, label } of scene.diagram.actions) {
-    if (!isVisible(t, t, scene)) continue;
-    drawLine(ctx, [xOf(t, scene), 0], [xOf(t, scene), scene.height - BOTTOM_MARGIN], [2, 3]);
-    const width = ctx.measureText(label).width;
-    const x = Math.min(xOf(t, scene) + 4, scene.width - width - 2);
-    if (x < free) continue;
-    ctx.fillText(label, x, 13);
-    free = x + width + 6;
-  }
+// The diagrams share their time axis, and the other run may last longer.
+function drawEnd(ctx: CanvasRenderingContext2D, scene: Scene): void {
+  const [text, x] = ["This run has ended.", Math.max(xOf(scene.diagram.end, scene), LEFT_MARGIN) + 8];
+  ctx.fillStyle = scene.palette.muted;
+  if (x + ctx.measureText(text).width <= scene.width) ctx.fillText(text, x, laneOf(0) + 4);
 }
 
 // Draws the step numbers above the time axis. Omits numbers that would overlap, but draws those of `bad` steps first.
@@ -124,7 +117,7 @@ function drawSteps(ctx: CanvasRenderingContext2D, scene: Scene): void {
   const y = scene.height - BOTTOM_MARGIN + STEP_RADIUS;
   const taken: number[] = [];
   ctx.textAlign = "center";
-  for (const { t, number, bad } of [...scene.steps].sort((a, b) => Number(b.bad) - Number(a.bad))) {
+  for (const { t, number, bad } of [...scene.steps].sort((a, b) => Number(!!b.bad) - Number(!!a.bad))) {
     const x = xOf(t, scene);
     if (!isVisible(t, t, scene) || taken.some((other) => Math.abs(other - x) < 2 * STEP_RADIUS)) continue;
     taken.push(x);
@@ -141,8 +134,8 @@ function drawSteps(ctx: CanvasRenderingContext2D, scene: Scene): void {
 // Draws the whole diagram except the cursor.
 export function draw(ctx: CanvasRenderingContext2D, scene: Scene): void {
   ctx.font = "11px ui-sans-serif, system-ui, sans-serif";
-  const layers = [drawTimeAxis, drawFaults, drawMessages, drawLanes, drawActions, drawCalls, drawMarks, drawSteps];
-  for (const drawLayer of [...layers, drawNames]) drawLayer(ctx, scene);
+  const layers = [drawTimeAxis, drawFaults, drawMessages, drawLanes, drawFaultLabels, drawCalls, drawMarks];
+  for (const drawLayer of [...layers, drawSteps, drawEnd, drawNames]) drawLayer(ctx, scene);
 }
 
 // Adapts the resolution of a canvas to the screen, clears the canvas, and returns its context.

@@ -10,9 +10,9 @@ export interface FaultInterval {
 // The category of each kind of fault that lasts for some time. If faults of the same category overlap on a node, the
 // diagram shows them as a single interval.
 const FAULT_CATEGORIES: Record<string, string> = {
-  isolate: "links",
-  partition: "links",
-  cut: "links",
+  isolate: "links cut",
+  partition: "links cut",
+  cut: "links cut",
   loss: "links",
   delay: "links",
   slow_disk: "disk",
@@ -30,13 +30,16 @@ export function getFaultIntervals(trace: Trace, at: (id: unknown) => number, end
   };
   for (const event of trace.events) {
     if (event.e === "closing") for (const key of [...open.keys()]) close(event.t, key);
+    // Healing one node also repairs the other end of its links.
+    if (event.e === "links")
+      for (const id of trace.nodes) if (!event.cut.flat().includes(id)) close(event.t, `links cut ${at(id)}`);
     if (event.e !== "action") continue;
     const action = trace.experiment.actions[event.action];
     const kind = FAULT_CATEGORIES[event.do];
     const nodes = (event.nodes ?? []).map(at);
     if (event.do === "heal") {
       for (const key of [...open.keys()]) {
-        if (key.startsWith("links") && (nodes.length === 0 || key === `links ${nodes[0]}`)) close(event.t, key);
+        if (key.startsWith("links") && (nodes.length === 0 || key.endsWith(` ${nodes[0]}`))) close(event.t, key);
       }
     }
     if (kind === undefined || event.why !== undefined) continue;

@@ -38,7 +38,9 @@ export const laneOf = (node: number): number => FIRST_LANE + node * LANE_DISTANC
 
 export const heightFor = (nodes: number): number => laneOf(nodes - 1) + 14 + BOTTOM_MARGIN;
 
-export function zoomed(view: View, at: number, factor: number, end: number): View {
+// Zooms around the time `fixed`, or around the middle if that time is out of view.
+export function zoomed(view: View, fixed: number, factor: number, end: number): View {
+  const at = fixed >= view.begin && fixed <= view.end ? fixed : (view.begin + view.end) / 2;
   const begin = Math.max(0, at - (at - view.begin) * factor);
   const until = Math.min(end, at + (view.end - at) * factor);
   return until - begin < MIN_VIEW_MS ? view : { begin, end: until };

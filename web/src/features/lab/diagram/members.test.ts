@@ -13,7 +13,7 @@ const traceOf = (events: TraceEvent[]): Trace => ({
   summary: {},
 });
 
-it("shows why a node does not vote, and describes membership actions", () => {
+it("shows why a node does not vote", () => {
   const members = traceOf([
     { t: 0, e: "recovered", node: "n2", term: 0, voted_for: "", base: [0, 0], entries: [] },
     { t: 5, e: "action", action: 0, do: "member", nodes: ["n1"], learn: ["n2"], promote: true },
@@ -24,6 +24,7 @@ it("shows why a node does not vote, and describes membership actions", () => {
     { t: 40, e: "members", node: "n2", at: 5, voters: ["n1"] },
     { t: 50, e: "process", node: "n2", what: "lost_directory" },
     { t: 50, e: "recovered", node: "n2", term: 0, voted_for: "", base: [0, 0], entries: [] },
+    { t: 50, e: "members", node: "n2", at: 0, voters: [] },
   ]);
   const drawn = diagramOf(members);
   expect(drawn.roleIntervals[1]!.map(({ begin, nonVoterRole }) => [begin, nonVoterRole])).toEqual([
@@ -34,10 +35,9 @@ it("shows why a node does not vote, and describes membership actions", () => {
     [40, "not a member"],
     [50, "no configuration"],
   ]);
-  expect(drawn.actions[0]!.label).toBe("member n1 (add learner n2, promote learners)");
   expect(drawn.marks.map(({ what }) => what)).toContain("no_change");
   const replay = new TraceReplay(members);
-  expect(formatConfiguration(replay.at(20)[1]!.members!)).toBe("n1, n2; outgoing: n1");
-  expect(formatConfiguration(replay.at(10)[1]!.members!)).toBe("n1; learners: n2");
-  expect(formatConfiguration(replay.at(60)[1]!.members!)).toBe("none");
+  expect(formatConfiguration(replay.after(replay.count(20))[1]!.members!)).toBe("n1, n2; outgoing: n1");
+  expect(formatConfiguration(replay.after(replay.count(10))[1]!.members!)).toBe("n1; learners: n2");
+  expect(formatConfiguration(replay.after(replay.count(60))[1]!.members!)).toBe("none");
 });

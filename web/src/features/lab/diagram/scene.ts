@@ -1,3 +1,4 @@
+import type { Step } from "@/api/story";
 import type { DiagramData } from "@/features/lab/diagram/diagramData";
 import type { Frame } from "@/features/lab/diagram/geometry";
 import type { Palette } from "@/features/lab/diagram/palette";
@@ -14,8 +15,4 @@ export interface Scene extends Frame {
 }
 
 // A step of the story, which the diagram shows as a number on its time axis.
-export interface StepMark {
-  t: number;
-  number: number;
-  bad: boolean;
-}
+export type StepMark = Pick<Step, "t" | "number" | "bad" | "fault">;

@@ -39,7 +39,7 @@ export function Presentation({ lab }: { lab: Lab }) {
   const wanted = (place.row === undefined ? start : undefined) ?? cursorOf(story, place).row ?? 0;
   // No key and no link leads past an open question. The answer selects its slide, so that the reader sees the feedback.
   const row = Math.min(wanted, questions.find(isOpen)?.row ?? wanted);
-  const onRow = (next: number) => navigation.look(selectRow(story, next));
+  const onRow = (next: number) => navigation.look(selectRow(next));
   const asked = questions.map((question) => ({
     ...question,
     onChoose: (choice: number) => {

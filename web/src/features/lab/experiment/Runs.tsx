@@ -53,7 +53,7 @@ export function Runs({ lab, story, document, report }: RunsProps) {
   }, [target]);
 
   const goTo = (to: typeof view) => (row: number, run: RunName) => {
-    look({ view: to, ...selectRow(story, row, run) });
+    look({ view: to, ...selectRow(row, run) });
     setEvidence(undefined);
     setTarget({ run });
   };
@@ -72,7 +72,7 @@ export function Runs({ lab, story, document, report }: RunsProps) {
   };
   const onTime = useCallback((t: number, run: RunName) => look(selectTime(story, t, run)), [look, story]);
   const onRow = (row: number, run?: RunName) => {
-    look(selectRow(story, row, run));
+    look(selectRow(row, run));
     setEvidence(undefined);
   };
 

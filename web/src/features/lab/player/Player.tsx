@@ -100,9 +100,7 @@ function RunPlayer({ story, played, caption = ({ text }) => text, asks, ...props
     </circle>
   ));
   const step = steps[index]!;
-  // A whole run has the numbers of its story, to which the rest of the page refers.
-  const row = story.rows.findIndex((one) => one[run] === index);
-  const number = props.to === undefined ? `Step ${row + 1}:` : `${index - from + 1}/${to - from + 1}`;
+  const number = props.to === undefined ? `Step ${step.number}:` : `${index - from + 1}/${to - from + 1}`;
   // An invisible copy of the longest caption reserves the room for all others.
   const [longest] = caption ? steps.map(caption).sort((a, b) => b.length - a.length) : [];
   return (
@@ -131,7 +129,7 @@ function RunPlayer({ story, played, caption = ({ text }) => text, asks, ...props
           time={ended ? length : time - begin}
           length={length}
           precision={SLIDER_PRECISION_MS}
-          timeText={`Step ${index - from + 1} of ${to - from + 1}`}
+          timeText={props.to === undefined ? `Step ${step.number}` : `Step ${index - from + 1} of ${to - from + 1}`}
           onSeek={(offset) => seek(begin + offset)}
           marks={marks}
         />

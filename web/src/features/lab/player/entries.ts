@@ -1,15 +1,16 @@
 // Derives how the picture shows the log of one node.
-import { entryLabel, type LogEntry } from "@/api/traceEvents";
-import type { ReplayedNode } from "@/features/lab/diagram/traceReplay";
+import { entryLabel, type LogEntry, type TraceEvent } from "@/api/traceEvents";
+import { isOnDisk, type ReplayedNode } from "@/features/lab/diagram/traceReplay";
 import { spaced, ticketOf } from "@/features/lab/player/exchange";
 import { entriesIn, isSame, type History, type PlacedEvent } from "@/features/lab/player/history";
 import type { Moment } from "@/features/lab/player/moment";
+import { isOnlyBelieved } from "@/features/lab/story/beliefs";
 
 export interface Entry {
   key: string;
   text: string;
   // An entry is "stored" until the learner knows what "committed" means. An entry is "unsafe" if its node treats it as
-  // committed, although the entry is on no disk or has never reached another node.
+  // committed, although no majority has stored it.
   state: "stored" | "uncommitted" | "committed" | "unsafe" | "outdated" | "corrupt" | "lost" | "summary";
   notes: string[];
   // The one of `notes` that says whether the entry is committed.
@@ -22,6 +23,8 @@ const MAX_LOSSES = 3;
 const DAMAGES: Record<string, string> = { bad_sector: "unreadable", flip_bit: "corrupt" };
 
 export const isWrite = ([, , , kind = "write"]: LogEntry): boolean => kind === "write";
+
+const isDeletion = ({ e }: TraceEvent) => e === "cut" || e === "base";
 
 const holds = (event: PlacedEvent<"log" | "recovered">, entry: LogEntry) =>
   entriesIn(event).some((other) => isSame(other, entry));
@@ -42,7 +45,7 @@ export function labelOf(
   if (kind !== "members") return undefined;
   // Of the other configuration entries, only those that change the voters matter.
   const created = history.all("log").find((event) => holds(event, entry));
-  const before = created && history.membersOf(created.node, created.position);
+  const before = created && history.nodeAfter(created.node, created.position).members;
   if (!voters || !before || (voters.join() === before.voters.join() && before.outgoing.length === 0)) return undefined;
   return `list of ${voters.length} voters`;
 }
@@ -51,18 +54,6 @@ function replaces(history: History, entry: LogEntry, loss: History["losses"][num
   const next = history.all("log").find(({ node, position }) => node === loss.node && position > loss.position);
   const isTruncation = history.trace.events[loss.position]!.e === "cut";
   return isTruncation && isWrite(loss.entry) && next !== undefined && holds(next, entry);
-}
-
-// Whether the disk really has the entry, whatever the node believes. A failed sync drops its data, so a later sync does
-// not help.
-function isOnDisk(history: History, count: number, id: string, entry: LogEntry): boolean {
-  const appended = history.last("log", count, (event) => event.node === id && holds(event, entry));
-  const isLater = ({ node, position }: PlacedEvent<"recovered" | "disk" | "process">) =>
-    node === id && position > appended!.position && position < count;
-  if (!appended || history.all("recovered").some(isLater)) return true;
-  const sync = history.all("disk").find((event) => isLater(event) && event.what !== "found_unsynced");
-  const stop = history.all("process").find((event) => isLater(event) && event.what === "power_lost");
-  return sync?.what === "synced" && sync.position < (stop?.position ?? Infinity);
 }
 
 // Returns the client's request that has created the entry.
@@ -80,7 +71,7 @@ function damageOf({ history, count }: Moment, id: string, entry: LogEntry): stri
   if (history.last("recovered", count, isLater)) return undefined;
   const { text = "" } = history.trace.experiment.actions[fault.action] ?? {};
   const isNamed = (one: LogEntry) => text.split('"').some((word) => word === callOf(history, one)?.key);
-  const { log } = history.replay.after(fault.position).find((node) => node.id === id)!;
+  const { log } = history.nodeAfter(id, fault.position);
   const hit = log.findLast(isNamed);
   return hit && isSame(hit, entry) ? DAMAGES[fault.do] : undefined;
 }
@@ -88,12 +79,12 @@ function damageOf({ history, count }: Moment, id: string, entry: LogEntry): stri
 function entryOf(moment: Moment, node: ReplayedNode, entry: LogEntry, lostAt?: number): Entry {
   const { history, details, count } = moment;
   const [index, term, command] = entry;
-  const copies = history.all("log").filter((event) => event.position < count && holds(event, entry));
-  const original = copies[0] && entriesIn(copies[0]).find((other) => isSame(other, entry))![2];
+  const created = history.all("log").find((event) => event.position < count && holds(event, entry));
+  const original = created && entriesIn(created).find((other) => isSame(other, entry))![2];
   const wasRead = history.last("recovered", count, (event) => event.node === node.id && holds(event, entry));
   const call = callOf(history, entry);
   const hasDisks = details.disks && history.all("disk").length > 0;
-  const inMemory = hasDisks && !isOnDisk(history, lostAt ?? count, node.id, entry);
+  const inMemory = hasDisks && !isOnDisk(lostAt === undefined ? node : history.nodeAfter(node.id, lostAt), entry);
   const look = (state: Entry["state"], note?: string | false): Entry => ({
     key: `${index} ${term} ${state === "lost"}`,
     text: labelOf(moment, entry)!,
@@ -102,7 +93,7 @@ function entryOf(moment: Moment, node: ReplayedNode, entry: LogEntry, lostAt?: n
     inMemory,
   });
   const withCommitNote = (state: Entry["state"], note: string | false) => ({ ...look(state, note), commitNote: note });
-  if (lostAt !== undefined) return look("lost", history.trace.events[lostAt]!.e === "recovered" ? "lost" : "deleted");
+  if (lostAt !== undefined) return look("lost", isDeletion(history.trace.events[lostAt]!) ? "deleted" : "lost");
   if (wasRead && original && original !== command) return look("corrupt", "corrupt");
   const snapshot = history.last("snapshot", count, (event) => event.node === node.id && event.what === "installed");
   if (snapshot && index > snapshot.index && term < snapshot.term) return look("corrupt", "conflicts");
@@ -119,14 +110,13 @@ function entryOf(moment: Moment, node: ReplayedNode, entry: LogEntry, lostAt?: n
     const isApplied = history.last("apply", count, (event) => event.index === index && event.term === term);
     return withCommitNote("uncommitted", !isApplied && "not committed");
   }
-  const isAlone = copies.length > 0 && copies.every((copy) => copy.node === node.id);
-  const isVolatile = inMemory && !copies.some((copy) => isOnDisk(history, count, copy.node, entry));
-  const isUnsafe = isVolatile || (isAlone && history.membersOf(node.id, count).voters.length > 1);
-  return isUnsafe ? withCommitNote("unsafe", "believed committed") : withCommitNote("committed", "committed");
+  return isOnlyBelieved(moment.beliefs ?? [], entry, count)
+    ? withCommitNote("unsafe", "believed committed")
+    : withCommitNote("committed", "committed");
 }
 
-// A write that the node no longer has stays visible until the step ends. A write that was confirmed or applied
-// stays for good.
+// A write or a list of voters that the node no longer has stays visible until the step ends. One that was confirmed or
+// applied stays for good.
 export function entriesOf(moment: Moment, node: ReplayedNode): Entry[] {
   const { history, count, since } = moment;
   const isPromised = (entry: LogEntry) => {
@@ -136,7 +126,8 @@ export function entriesOf(moment: Moment, node: ReplayedNode): Entry[] {
     return isApplied || (answer?.outcome === "ok" && answer.position < count);
   };
   const losses = history.losses
-    .filter(({ node: id, position, entry }) => id === node.id && position < count && isWrite(entry))
+    .filter(({ node: id, position, entry }) => id === node.id && position < count && entry[3] !== "no_op")
+    .filter(({ entry }) => labelOf(moment, entry))
     .filter(({ entry, position }) => entry[0] > node.base || history.trace.events[position]!.e === "base")
     .filter(({ entry }) => !node.log.some((kept) => isSame(kept, entry)))
     .filter(({ entry, position }) => position >= since || isPromised(entry))
@@ -148,7 +139,8 @@ export function entriesOf(moment: Moment, node: ReplayedNode): Entry[] {
   if (losses.length > MAX_LOSSES) {
     // The first box also stands for the omitted losses. It keeps only its last note, "deleted" or "lost".
     const { box } = shown[0]!;
-    box.text = `${losses.length - MAX_LOSSES + 1} writes`;
+    const merged = losses.slice(0, 1 - MAX_LOSSES);
+    box.text = `${merged.length} ${merged.every(({ entry }) => isWrite(entry)) ? "writes" : "entries"}`;
     box.notes = box.notes.slice(-1);
   }
   shown.push(...kept.map((entry) => boxOf(entry)));

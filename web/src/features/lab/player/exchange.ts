@@ -57,15 +57,19 @@ export function exchangeOf(moment: Moment, call: PlacedEvent<"call">, answer?: P
   return { node: call.node, request: requestOf(call), ticket: ticketOf(moment, call), ...result, outcome };
 }
 
-// Returns the latest request, if it is still open or belongs to the current step.
+// Returns the request that the step tells of, or else the latest one, if it is still open or was answered in the step.
 export function currentExchange(moment: Moment): Exchange | undefined {
-  const { history, count, since } = moment;
-  const [call, answer] = [history.last("call", count), history.last("answer", count)];
-  // The reads with which the lab ends each run have nothing to do with a violation that it reports afterwards.
-  if (!call || (moment.step?.kind === "violation" && history.last("closing", count))) return undefined;
-  if (!answer || answer.position < call.position) return exchangeOf(moment, call);
+  const { history, count, since, step } = moment;
+  const latest = (test?: (event: PlacedEvent) => boolean) =>
+    [history.last("call", count, test), history.last("answer", count, test)] as const;
+  const told = latest(({ position }) => step?.kind === "client" && step.events.includes(position));
+  const [call, answer] = told.some(Boolean) ? told : latest();
+  // A checker looks into the nodes, so its report may be about another request, or precede the answer to the client.
+  if (step?.kind === "violation" && !step.events.includes(answer?.position ?? -1)) return undefined;
+  if (!answer || answer.position < (call?.position ?? -1)) return call && exchangeOf(moment, call);
   const answered = history.last("call", answer.position, ({ op }) => op === answer.op);
-  return answered && answer.position >= since ? exchangeOf(moment, answered, answer) : undefined;
+  const isCurrent = answer.position >= since || step?.events.includes(answer.position);
+  return answered && isCurrent ? exchangeOf(moment, answered, answer) : undefined;
 }
 
 // Returns the writes that were answered with OK.

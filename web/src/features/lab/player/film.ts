@@ -8,7 +8,7 @@ import { FEW_NODES } from "@/features/lab/player/geometry";
 import { History, type PlacedEvent } from "@/features/lab/player/history";
 import type { Flight } from "@/features/lab/player/marks";
 import { isAboutVotes, type Moment } from "@/features/lab/player/moment";
-import { messagesOf, spansOf, type Span } from "@/features/lab/player/spans";
+import { messagesOf } from "@/features/lab/player/stepMessages";
 
 const FLIGHT_MS = 700;
 const LOSS_SHOWN_MS = 600;
@@ -38,7 +38,6 @@ export class Film {
   readonly history: History;
   // The time at which each step ends.
   readonly stops: number[] = [];
-  private readonly spans: Span[];
   // The time of each event.
   private readonly times: number[] = [];
   private readonly trips: Trip[] = [];
@@ -51,7 +50,6 @@ export class Film {
     minDuration: (step: Step, index: number) => number = () => 0,
   ) {
     this.history = new History(run.trace);
-    this.spans = spansOf(this.history, run.steps);
     run.steps.forEach((step, index) => {
       const begin = this.beginOf(index);
       this.stops.push(Math.max(this.schedule(step, index) + REST_MS, begin + minDuration(step, index)));
@@ -62,10 +60,8 @@ export class Film {
   // Gives each event of a step its time, and returns the time at which the last effect is visible.
   private schedule(step: Step, index: number): number {
     const { events } = this.run.trace;
-    const span = this.spans[index]!;
-    const messages = new Map(
-      messagesOf(this.history, this.details, step, span).map((one) => [one.event.position, one]),
-    );
+    const span = this.spanOf(index);
+    const messages = new Map(messagesOf(this.history, this.details, step).map((one) => [one.event.position, one]));
     const rate = (from: number, to: number, limit: number) =>
       Math.min(SLOWDOWN, limit / ((events[to]?.t ?? Infinity) - (events[Math.max(from - 1, 0)]?.t ?? 0) || 1));
     const waitsForTimer = this.details.timers && isAboutVotes(step);
@@ -140,6 +136,11 @@ export class Film {
     };
   }
 
+  private spanOf(index: number) {
+    const { cause, end } = this.run.steps[index]!;
+    return { since: this.run.steps[index - 1]?.end ?? 0, cause, end };
+  }
+
   beginOf(step: number): number {
     return this.stops[step - 1] ?? 0;
   }
@@ -152,7 +153,7 @@ export class Film {
 
   // Returns the number of events that have happened, and the simulated time.
   clockAt(time: number): { count: number; t: number } {
-    const { since, end } = this.spans[this.stepAt(time)]!;
+    const { since, end } = this.spanOf(this.stepAt(time));
     let count = since;
     while (count < end && this.times[count]! <= time) count++;
     const [last, next] = [this.run.trace.events[count - 1]?.t ?? 0, this.run.trace.events[count]?.t ?? 0];
@@ -160,13 +161,14 @@ export class Film {
     return { count, t: count < end ? last + ((next - last) * (time - begin)) / (this.times[count]! - begin) : last };
   }
 
-  momentOf(index: number, count = this.spans[index]!.end): Moment {
+  momentOf(index: number, count = this.run.steps[index]!.end): Moment {
     const { history, details, run } = this;
     return {
       history,
       details,
       count,
-      since: this.spans[index]!.since,
+      since: this.spanOf(index).since,
+      beliefs: run.beliefs,
       step: run.steps[index],
       previous: run.steps[index - 1],
     };

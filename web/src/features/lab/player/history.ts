@@ -2,9 +2,7 @@
 // of events that have happened. Nothing here requires that the trace has events of a certain type.
 import type { Trace } from "@/api/lab";
 import type { EventType, LogEntry, TraceEvent } from "@/api/traceEvents";
-import { EMPTY_CONFIGURATION, isSpare } from "@/features/lab/diagram/members";
-import { TraceReplay } from "@/features/lab/diagram/traceReplay";
-import { configurationOf, type Configuration } from "@/state/configuration";
+import { TraceReplay, type ReplayedNode } from "@/features/lab/diagram/traceReplay";
 
 export type PlacedEvent<Type extends EventType = EventType> = TraceEvent<Type> & { position: number };
 
@@ -16,7 +14,7 @@ export interface Message {
   fate?: PlacedEvent<"arrived" | "lost">;
 }
 
-// An entry that a node has deleted, or has lost in a restart.
+// An entry that a node has deleted, or has lost in a restart or with its data directory.
 export interface Loss {
   node: string;
   entry: LogEntry;
@@ -46,19 +44,18 @@ export class History {
       if (message) message.fate ??= event;
     });
     this.messages = [...messages.values()];
-    this.losses = [...this.all("cut"), ...this.all("recovered")].flatMap(({ node, position }) => {
-      const [before, after] = [position, position + 1].map((count) =>
-        this.replay.after(count).find(({ id }) => id === node),
-      );
-      const isLost = (entry: LogEntry) => entry[0] > after!.base && !after!.log.some((kept) => isSame(kept, entry));
-      return before?.log.filter(isLost).map((entry) => ({ node, entry, position })) ?? [];
+    const wipes = this.all("process").filter(({ what }) => what === "lost_directory");
+    this.losses = [...this.all("cut"), ...this.all("recovered"), ...wipes].flatMap(({ node, position }) => {
+      const [before, after] = [this.nodeAfter(node, position), this.nodeAfter(node, position + 1)];
+      const isLost = (entry: LogEntry) => entry[0] > after.base && !after.log.some((kept) => isSame(kept, entry));
+      return before.log.filter(isLost).map((entry) => ({ node, entry, position }));
     });
     this.losses.push(...this.all("base").flatMap((base) => this.replacedBySnapshot(base)));
   }
 
   // A snapshot from another node replaces the entries at whose indexes the cluster has applied different ones.
   private replacedBySnapshot({ node, position, index, term }: PlacedEvent<"base">): Loss[] {
-    const log = this.replay.after(position).find(({ id }) => id === node)?.log ?? [];
+    const { log } = this.nodeAfter(node, position);
     if (log.some((entry) => entry[0] === index && entry[1] === term)) return [];
     const isReplaced = (entry: LogEntry) => {
       const applied = this.last("apply", position, (event) => event.index === entry[0]);
@@ -79,12 +76,7 @@ export class History {
     return this.all(type).findLast((event) => event.position < count && test(event));
   }
 
-  // Returns the members of the cluster as the node `id` sees them.
-  membersOf(id: string, count: number): Configuration {
-    const { nodes, experiment } = this.trace;
-    const reported = this.last("members", count, ({ node }) => node === id);
-    if (reported) return configurationOf(reported);
-    if (isSpare(this.trace, nodes.indexOf(id))) return EMPTY_CONFIGURATION;
-    return configurationOf({ voters: experiment.swarm === undefined ? nodes.slice(0, experiment.nodes) : nodes });
+  nodeAfter(id: string, count: number): ReplayedNode {
+    return this.replay.after(count).find((node) => node.id === id)!;
   }
 }

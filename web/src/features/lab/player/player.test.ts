@@ -1,10 +1,8 @@
 // Plays the lessons and the incidents, as the lab's engine simulates them.
-import { readFileSync } from "node:fs";
 import { createElement } from "react";
 import { renderToStaticMarkup } from "react-dom/server";
 import cloudflare from "@lab/incidents/partial-partition.json";
 import { describe, expect, it, vi } from "vitest";
-import { compileEngine, runCommand } from "@/api/engine/wasi";
 import type { Incident, LabDocument, RunName } from "@/api/lab";
 import type { Grade } from "@/api/lessons";
 import type { Story } from "@/api/story";
@@ -12,23 +10,16 @@ import { detailsAfter, screensOf, stepsOfScreen, vocabularyOf } from "@/features
 import { plainWords } from "@/features/lab/lessons/exercise/plainWords";
 import { LESSONS } from "@/features/lab/lessons/lessons";
 import { describeScene } from "@/features/lab/player/describeScene";
-import { detailsOf, RAFT_DETAILS, withTimers, type Details } from "@/features/lab/player/details";
+import { detailsOf, RAFT_DETAILS, type Details } from "@/features/lab/player/details";
 import { Film } from "@/features/lab/player/film";
 import { Picture } from "@/features/lab/player/Picture";
 import { sceneOf, type Scene } from "@/features/lab/player/scene";
 import { concludingStep, decidingStep } from "@/features/lab/story/rows";
+import { call, tell } from "@/test/labEngine";
 
 vi.mock("@/components/useSize", () => ({ useSize: () => [null, { width: 600 }] }));
 vi.mock("@/features/lab/useFittingFont", () => ({ useFittingFont: () => 16 }));
 vi.setConfig({ testTimeout: 60_000 });
-
-const engine = await compileEngine(readFileSync(new URL("../../../../../lab/engine/lab.wasm.gz", import.meta.url)));
-async function call<Output>(command: string, input = "", ...args: string[]): Promise<Output> {
-  const { output, errors } = await runCommand(engine, { args: [command, ...args], input }, () => undefined);
-  if (output === "") throw new Error(errors);
-  return JSON.parse(output) as Output;
-}
-const tell = (document: LabDocument) => call<Story>("story", JSON.stringify(withTimers(document)));
 
 // Returns the words that the picture shows. Badges, timers and messages are not among them.
 function wordsOf(scene: Scene): string {

@@ -49,7 +49,6 @@ const STOPS: Record<string, string> = {
   aborted: "has stopped",
   refused_to_start: "cannot start",
   paused: "frozen",
-  started: "starting",
 };
 const REFUSALS: Partial<Record<VoteRejection, string>> = {
   leader_alive: "has a leader",
@@ -91,13 +90,15 @@ function noteOn(event: TraceEvent, { details, step }: Moment): Note | false {
   }
 }
 
+const isVoter = ({ id, members }: ReplayedNode) => members.voters.includes(id) || members.outgoing.includes(id);
+
 // Names the troubles that neither the node's role nor its log shows.
-function troublesOf({ history, count, step }: Moment, { id, up, role }: ReplayedNode): Note[] {
+function troublesOf({ history, count, step }: Moment, node: ReplayedNode): Note[] {
+  const { id, up, role, members } = node;
   if (!step) return [];
   const [first = 0] = step.events;
   const isDeposed =
     step.kind === "step_down" && step.bad && first < count && nodeOfEvent(history.trace.events[first]) === id;
-  const waits = !up && history.last("repair", count, ({ node }) => node === id)?.what === "waits";
   const isDelayed = (peer: string) => {
     const delay = history.last(
       "action",
@@ -108,12 +109,10 @@ function troublesOf({ history, count, step }: Moment, { id, up, role }: Replayed
     return delay && delay.position > (heal?.position ?? -1) && history.trace.experiment.actions[delay.action]?.ms;
   };
   const peers = history.trace.nodes.filter((peer) => peer !== id);
-  const { voters } = history.membersOf(id, count);
-  const isIntruder = up && role === "Candidate" && voters.length > 0 && !voters.includes(id);
+  const isIntruder = up && role === "Candidate" && members.voters.length > 0 && !isVoter(node);
   return [
     isDeposed ? { text: "deposed", isHarm: true } : [],
     isIntruder ? { text: "not a member", bad: true } : [],
-    waits ? { text: "finds no intact copy", bad: true } : [],
     peers.length > 0 && peers.every(isDelayed) ? { text: "slow network", bad: true } : [],
   ].flat();
 }
@@ -129,7 +128,7 @@ function notesOf(moment: Moment, node: ReplayedNode): Note[] {
     const note = noteOn(event, moment);
     if (note) latest.set("what" in event ? event.what : undefined, note);
   }
-  const known = count > (step?.events[0] ?? 0) ? step : previous;
+  const known = count > (step?.events[0] ?? 0) || count === step?.end ? step : previous;
   const faults = known?.nodes.find(({ id }) => id === node.id)?.faults ?? [];
   // A log with additions does not show their sum.
   const additions = history.all("call").filter((call) => call.do === "add" || call.do === "append");
@@ -146,11 +145,10 @@ function notesOf(moment: Moment, node: ReplayedNode): Note[] {
   ];
 }
 
-function votersOf({ history, count, step }: Moment, id: string): SceneNode["voters"] {
-  const { voters, outgoing } = history.membersOf(id, count);
-  const [first] = history.trace.nodes;
+function votersOf({ history, step }: Moment, { members: { voters, outgoing } }: ReplayedNode): SceneNode["voters"] {
+  const initial = history.replay.after(0)[0]!.members;
   const isChange = ({ learners, voters: now }: TraceEvent<"members">) =>
-    learners || (now.length > 0 && now.join() !== history.membersOf(first!, 0).voters.join());
+    learners || (now.length > 0 && now.join() !== initial.voters.join());
   if (!step || !history.all("members").some(isChange)) return [];
   if (outgoing.length === 0) return [["voters", voters]];
   return [
@@ -169,9 +167,9 @@ function nodeOf(moment: Moment, replayed: ReplayedNode, showsTimers: boolean): S
   // A pre-vote changes nothing until it succeeds, so only a step about a failed campaign shows it.
   const hidesRole =
     replayed.role === "Leader" ? !details.leader : replayed.role === "PreCandidate" && step && step.kind !== "campaign";
-  const up = replayed.up && !replayed.paused && process !== "aborted";
+  const up = replayed.up && !replayed.paused;
   const node = { ...replayed, up, role: hidesRole ? "Follower" : replayed.role };
-  const status = node.up || process ? statusOf(node) : "absent";
+  const status = node.hasStarted ? statusOf(node) : "absent";
   const titles = {
     leader: "leader",
     follower: details.follower ? "follower" : "",
@@ -180,12 +178,12 @@ function nodeOf(moment: Moment, replayed: ReplayedNode, showsTimers: boolean): S
     down: STOPS[process === "power_lost" && details.shop && !details.disks ? "killed" : process!] ?? "down",
     absent: "",
   };
-  const { voters, learners } = history.membersOf(node.id, count);
+  const { voters, learners } = node.members;
   const membership = details.shop ? "no vote" : learners.includes(node.id) ? "learner" : "not a member";
   const hasLostData = history.last("process", count, (event) => event.node === node.id && !own(event));
   const isOutside =
     voters.length > 0
-      ? !voters.includes(node.id)
+      ? !isVoter(node)
       : hasLostData && !history.trace.experiment.off.includes("new_directory_cannot_vote");
   // A deadline is a time on the node's own clock.
   const isSkewed = history.last("action", count, (event) => event.do === "clock_skew" && event.nodes?.[0] === node.id);
@@ -198,7 +196,7 @@ function nodeOf(moment: Moment, replayed: ReplayedNode, showsTimers: boolean): S
     deadline: showsTimers && node.up && status !== "leader" && !isSkewed ? node.deadline : undefined,
     tallies: talliesOf(moment, node),
     notes: notesOf(moment, node),
-    voters: status === "absent" ? [] : votersOf(moment, node.id),
+    voters: status === "absent" ? [] : votersOf(moment, node),
     entries: step && history.all("log").length > 0 ? entriesOf(moment, node) : undefined,
   };
 }

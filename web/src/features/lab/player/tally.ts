@@ -62,7 +62,7 @@ export function talliesOf(moment: Moment, node: ReplayedNode): Tally[] {
     const have = voters.filter((id) => supporters.has(id)).length;
     return { have, isEnough: 2 * have > voters.length, text: `${have} of ${voters.length} ${words}` };
   };
-  const { voters, outgoing } = history.membersOf(node.id, count);
+  const { voters, outgoing } = node.members;
   if (outgoing.length > 0) return [tally(outgoing, "old voters"), tally(voters, "new voters")];
   if (voters.length < 2) return [];
   // The picture shows every copy, also one of which the leader has not heard.

@@ -17,7 +17,7 @@ function groupsOf(protections: Protection[]): { label: string; choices: string[]
     choices: quickBugs.filter(({ within }) => within === limit).map(({ off }) => off),
   }));
   const rare = protections.map(({ name }) => [name]).filter((off) => !withinOf(off));
-  return [...quick, { label: "Found later, or never", choices: rare }];
+  return [...quick, { label: "Found later, without a story, or never", choices: rare }];
 }
 
 export const isChoice = (protections: Protection[], off: string[]): boolean =>
@@ -28,9 +28,9 @@ function oddsOf(off: string[]): string {
   const within = withinOf(off);
   if (within) return `One of the first ${within} seeds finds this bug.`;
   return (
-    "When we measured, none of the first 40 seeds found this bug, and perhaps none of the 1,000 will. Such a bug needs " +
-    "an unlikely order of events, is covered by another protection, or does harm that the checkers do not look for. " +
-    "Raftly has a hand-written test for it."
+    "When we measured, none of the first 40 seeds found this bug in a way that the lab can replay, and perhaps none " +
+    "of the 1,000 will. Such a bug needs an unlikely order of events, is covered by another protection, or does harm " +
+    "that the lab’s checkers do not look for. Raftly has a hand-written test for it."
   );
 }
 

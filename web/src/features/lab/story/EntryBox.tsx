@@ -14,7 +14,7 @@ function coloursOf({ state, focus, term = 0 }: BoxLook) {
 }
 
 export function EntryBox({ box, x, width }: { box: BoxLook; x: number; width: number }) {
-  const { text, term, state, focus } = box;
+  const { text, term, state, focus, believed } = box;
   const { border, fill, opacity, ink } = coloursOf(box);
   const textX = x + 5 + termWidth(term);
   return (
@@ -28,9 +28,9 @@ export function EntryBox({ box, x, width }: { box: BoxLook; x: number; width: nu
         rx={4}
         fill={fill}
         fillOpacity={opacity}
-        stroke={border}
-        strokeOpacity={focus || state !== "committed" ? 1 : 0.55}
-        strokeWidth={focus ? 1.5 : 1}
+        stroke={believed ? "var(--down)" : border}
+        strokeOpacity={focus || believed || state !== "committed" ? 1 : 0.55}
+        strokeWidth={believed ? 2.5 : focus ? 1.5 : 1}
         strokeDasharray={state === "uncommitted" ? "4 2.5" : state === "unsynced" ? "1.5 2.5" : undefined}
       />
       <text x={x + 5} y={13.5} fontSize={10} opacity={0.75}>

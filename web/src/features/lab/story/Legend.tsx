@@ -19,6 +19,11 @@ const ITEMS: { box: BoxLook; words: string; matches: (box: BoxLook) => boolean }
     words: "not committed yet",
     matches: (box) => box.state === "uncommitted",
   },
+  {
+    box: { text: "entry", state: "committed", believed: true },
+    words: "believed committed: no majority has stored it",
+    matches: (box) => box.believed === true,
+  },
   { box: { text: "entry", state: "unsynced" }, words: "not on disk", matches: (box) => box.state === "unsynced" },
   { box: { text: "entry", state: "removed" }, words: "deleted", matches: (box) => box.state === "removed" },
 ];

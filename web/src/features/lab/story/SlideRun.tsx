@@ -49,7 +49,7 @@ export function SlideRun({ story, run, title, row, questions }: SlideRunProps) {
           </>
         ) : (
           <span className="text-muted">
-            {covered ? "What happens next?" : "This step happens only in the other run."}
+            {covered ? "What happens next?" : "Only the other run’s story has this step."}
           </span>
         )}
       </p>

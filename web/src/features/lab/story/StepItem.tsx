@@ -34,7 +34,7 @@ export function StepItem(props: StepItemProps) {
       <div className="@max-2xl:pl-11">
         <button
           type="button"
-          aria-label={`Step ${row + 1}`}
+          aria-label={`Step ${step.number}`}
           aria-current={selected && "step"}
           onClick={onSelect}
           className="absolute inset-0 rounded-lg"
@@ -45,7 +45,7 @@ export function StepItem(props: StepItemProps) {
               step.bad ? "border-down bg-down text-panel" : "border-line bg-panel text-muted",
             )}
           >
-            {row + 1}
+            {step.number}
           </span>
         </button>
         {isFirstDifference && (

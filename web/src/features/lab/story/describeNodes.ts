@@ -28,11 +28,11 @@ export function notesOf(node: StepNode, step: Step): string {
 const nameOf = ({ text, term }: StepEntry) => `${text || "an empty entry"} of term ${term}`;
 
 function describeNode(node: StepNode, step: Step): string {
-  const entries = node.log.map(
-    (entry) =>
-      nameOf(entry) +
-      (entry.index > node.durable ? " (not on disk)" : entry.index > node.commit ? " (not committed)" : ""),
-  );
+  const entries = node.log.map((entry) => {
+    const commit = entry.believed ? "believed committed" : entry.index > node.commit && "not committed";
+    const notes = [commit, entry.unsynced && "not on disk"].filter(Boolean).join(", ");
+    return nameOf(entry) + (notes && ` (${notes})`);
+  });
   const notes = notesOf(node, step);
   const contents = [...(node.base > 0 ? [`a snapshot up to entry ${node.base}`] : []), ...entries];
   const removed = node.removed?.length ? ` It no longer has ${node.removed.map(nameOf).join(", ")}.` : "";

@@ -18,6 +18,7 @@ export interface BoxLook {
   text: string;
   term?: number;
   focus?: boolean;
+  believed?: boolean;
   state: "committed" | "uncommitted" | "unsynced" | "removed" | "snapshot";
 }
 
@@ -47,8 +48,8 @@ export const boxWidth = ({ text, term }: BoxLook): number =>
   Math.ceil(termWidth(term) + (text ? 10 + shortened(text).length * BOX_CHARACTER : 6));
 
 export function boxesOf(node: StepNode): (BoxLook & { index: number })[] {
-  const stateOf = ({ index }: StepEntry) =>
-    index > node.durable ? "unsynced" : index > node.commit ? "uncommitted" : "committed";
+  const stateOf = ({ index, unsynced }: StepEntry) =>
+    unsynced ? "unsynced" : index > node.commit ? "uncommitted" : "committed";
   return [
     ...(node.base > 0 ? [{ index: node.base, text: "snapshot", state: "snapshot" as const }] : []),
     ...node.log.map((entry) => ({ ...entry, state: stateOf(entry) }) as const),

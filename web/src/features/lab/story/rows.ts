@@ -75,3 +75,9 @@ export function concludingStep(story: Story, run: RunName): number | undefined {
 // Returns the deciding step of a run: its last step up to the row in which the two runs first differ.
 export const decidingStep = ({ rows, first_difference }: Story, run: RunName): number | undefined =>
   rows.slice(0, (first_difference ?? -1) + 1).findLast((row) => row[run] !== undefined)?.[run];
+
+// Returns the story for a page that shows one run alone, where skipped numbers would make no sense.
+export const numberedAlone = (story: Story, run: RunName): Story => ({
+  ...story,
+  [run]: { ...story[run], steps: story[run]!.steps.map((step, index) => ({ ...step, number: index + 1 })) },
+});

@@ -40,7 +40,9 @@ describe("the picture of the logs", () => {
     expect(deleted!.x).toBeGreaterThan(kept!.x + kept!.width);
   });
   it("tells snapshots, committed, uncommitted and unsynced entries apart", () => {
-    const step = stepWith(0, "", [nodeOf("n1", [entry(8), entry(9), entry(10)], { base: 7, commit: 8, durable: 9 })]);
+    const step = stepWith(0, "", [
+      nodeOf("n1", [entry(8), entry(9), { ...entry(10), unsynced: true }], { base: 7, commit: 8 }),
+    ]);
     const states = layoutLogs(step, 900).rows[0]!.boxes.map(({ state }) => state);
     expect(states).toEqual(["snapshot", "committed", "uncommitted", "unsynced"]);
   });
@@ -63,11 +65,11 @@ it("a leader's note names its broken links, except those to nodes that are cut o
 
 describe("the cursor", () => {
   it("stands at the decisive moment at first, and if the selected step does not exist", () => {
-    expect(cursorOf(story, {})).toEqual({ row: 3, t: 60, run: "off" });
-    expect(cursorOf(story, { row: 99 })).toEqual({ row: 3, t: 60, run: "off" });
+    expect(cursorOf(story, {})).toMatchObject({ row: 3, t: 61, run: "off" });
+    expect(cursorOf(story, { row: 99 })).toMatchObject({ row: 3, t: 61, run: "off" });
   });
   it("follows a selected row to the run that has a step there", () => {
-    expect(cursorOf(story, selectRow(story, 2, "off"))).toEqual({ row: 2, t: 51, run: "on" });
+    expect(cursorOf(story, selectRow(2, "off"))).toMatchObject({ row: 2, t: 51, run: "on" });
   });
   it("selects the last step that has begun at a time", () => {
     expect([5, 30, 55].map((t) => selectTime(story, t, "off").row)).toEqual([undefined, 1, 1]);

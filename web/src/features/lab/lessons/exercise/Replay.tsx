@@ -1,10 +1,12 @@
 // Plays a run from its beginning, and lists the run's steps. Selecting a step shows the picture after that step.
+import { useMemo } from "react";
 import type { RunName } from "@/api/lab";
 import type { Story } from "@/api/story";
 import { classNames } from "@/components/classNames";
 import type { Vocabulary } from "@/features/lab/lessons/course";
 import { plainWords } from "@/features/lab/lessons/exercise/plainWords";
 import { Player } from "@/features/lab/player/Player";
+import { numberedAlone } from "@/features/lab/story/rows";
 import { StepText } from "@/features/lab/story/StepText";
 import { useProtections } from "@/features/lab/tasks/useProtections";
 
@@ -19,11 +21,12 @@ interface ReplayProps {
 
 export function Replay({ title, story, runName, knows, position, onPosition }: ReplayProps) {
   const { protections } = useProtections();
+  const alone = useMemo(() => numberedAlone(story, runName), [story, runName]);
   return (
     <section aria-label={title} className="flex min-h-0 flex-col gap-1 text-[0.9375rem] leading-snug">
       <h2 className="text-center text-sm font-semibold wide:text-base">{title}</h2>
       <Player
-        story={story}
+        story={alone}
         run={runName}
         autoplay
         step={position}
@@ -37,7 +40,7 @@ export function Replay({ title, story, runName, knows, position, onPosition }: R
 }
 
 export function StepList({ story, runName, knows, position, onPosition }: Omit<ReplayProps, "title">) {
-  const run = story[runName]!;
+  const run = numberedAlone(story, runName)[runName]!;
   return (
     <section aria-label="All steps" className="text-[0.9375rem] leading-snug">
       <h3 className="font-semibold">
@@ -61,7 +64,7 @@ export function StepList({ story, runName, knows, position, onPosition }: Omit<R
               <span
                 className={classNames("w-5 shrink-0 text-right font-semibold", step.bad ? "text-down" : "text-muted")}
               >
-                {index + 1}
+                {step.number}
               </span>
               <StepText step={{ ...step, text: plainWords(step.text, knows) }} />
             </button>
