@@ -133,11 +133,6 @@ std::string RunAsJsonText(const ToldRun& run) {
     if (!verdict.holds()) json["verdicts"].back()["steps"] = steps;
   }
   for (const StoryStep& step : run.story.steps) json["steps"].push_back(ToJson(step));
-  json["beliefs"] = nlohmann::ordered_json::array();
-  for (const auto& [entry, until] : run.story.beliefs) {
-    json["beliefs"].push_back({{"index", entry.first}, {"term", entry.second}});
-    if (until) json["beliefs"].back()["until"] = *until;
-  }
   return JoinObjects(ObjectWith("trace", run.result.trace), Dump(json));
 }
 

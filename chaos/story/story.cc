@@ -12,6 +12,7 @@
 #include "chaos/story/service_checks.h"
 #include "chaos/story/shortening.h"
 #include "chaos/story/spans.h"
+#include "chaos/trace/beliefs.h"
 
 namespace raftly {
 namespace {
@@ -77,10 +78,11 @@ void MarkBeliefs(ShownNode& node, const Beliefs& beliefs, size_t events) {
 
 // Turns the drafts into steps, and adds the state of the nodes at the end of each.
 std::vector<StoryStep> FinishSteps(const Experiment& experiment, const LabResult& result, const Drafts& drafts,
-                                   const Focus& focus, const Beliefs& beliefs) {
+                                   const Focus& focus) {
   std::vector<StoryStep> steps;
   std::map<std::string, int> ordinals;
   const std::vector<StepSpan> spans = SpansOf(drafts, experiment, result);
+  const Beliefs beliefs = FindBeliefs(experiment, result.events);
   ReplayedCluster view(experiment);
   auto event = result.events.begin();
   for (size_t i = 0; i < drafts.size(); ++i) {
@@ -213,8 +215,7 @@ Story TellStory(const Experiment& experiment, const LabResult& result, const Sto
   if (first.checker == kStalledLeader.name) EndWithViolation(drafts, result.events, first.finding);
   for (const DraftStep& draft : drafts) omitted.extract(draft.text.text());
   story.omitted.assign(omitted.begin(), omitted.end());
-  story.beliefs = FindBeliefs(experiment, result.events);
-  story.steps = FinishSteps(experiment, result, drafts, focus, story.beliefs);
+  story.steps = FinishSteps(experiment, result, drafts, focus);
   for (StoryVerdict& one : story.verdicts)
     one.steps = StepsOfEvidence(drafts, result.events, one.verdict.finding.events);
   if (story.bad) {

@@ -8,7 +8,6 @@
 #include <string>
 #include <vector>
 
-#include "chaos/story/beliefs.h"
 #include "chaos/trace/replayed_cluster.h"
 #include "chaos/trace/result.h"
 
@@ -24,7 +23,7 @@ struct ShownEntry {
   std::string text;       // such as "k=v"; empty for a no-op
   bool focus = false;     // the entry holds the write that the story highlights
   bool unsynced = false;  // the node's disk lacks the entry
-  bool believed = false;  // the node treats the entry as committed, but it is not; see Beliefs
+  bool believed = false;  // the node treats the entry as committed, but it is not; see chaos/trace/beliefs.h
 };
 
 struct ShownNode {
@@ -72,8 +71,7 @@ struct StoryVerdict {
 
 struct Story {
   std::vector<StoryStep> steps;
-  std::vector<std::string> omitted;  // the texts of the steps that were left out, or replaced with a summary
-  Beliefs beliefs;
+  std::vector<std::string> omitted;    // the texts of the steps that were left out, or replaced with a summary
   std::vector<StoryVerdict> verdicts;  // violations first; within each group, StoryOptions::checker comes first
   std::string outcome;                 // one sentence
   bool bad = false;                    // a guarantee is violated

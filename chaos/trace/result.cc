@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "base/json_writer.h"
 #include "chaos/sim/sim_cluster.h"
+#include "chaos/trace/beliefs.h"
 #include "chaos/trace/simplifications.h"
 #include "raftly/advanced/protections.h"
 
@@ -24,6 +25,16 @@ Settings SwarmOf(const Experiment& experiment) {
   settings.operations = experiment.operations;
   settings.variant = experiment.variant;
   return settings;
+}
+
+// Returns the field "beliefs" of a trace, or nothing if it would be empty.
+std::string BeliefsField(const Experiment& experiment, const Trace& trace) {
+  auto list = nlohmann::ordered_json::array();
+  for (const auto& [entry, until] : FindBeliefs(experiment, trace.notable_events())) {
+    list.push_back({{"index", entry.first}, {"term", entry.second}});
+    if (until) list.back()["until"] = *until;
+  }
+  return list.empty() ? "" : absl::StrCat(",\n\"beliefs\":", Dump(list));
 }
 
 }  // namespace
@@ -124,7 +135,8 @@ std::string TraceDocument(const Experiment& experiment, const Trace& trace, cons
                           {"full", trace.full()}};
   return absl::StrCat("{\"format\":1,\n\"experiment\":", Dump(ToJson(experiment)),
                       ",\n\"nodes\":", Dump(Fields(IdsOf(experiment))), ",\n\"cast\":", Dump(cast), ",\n\"events\":[\n",
-                      trace.events(), "\n],\n\"verdicts\":", Dump(verdicts), ",\n\"summary\":", Dump(summary), "}\n");
+                      trace.events(), "\n],\n\"verdicts\":", Dump(verdicts), ",\n\"summary\":", Dump(summary),
+                      experiment.brief ? "" : BeliefsField(experiment, trace), "}\n");
 }
 
 }  // namespace raftly

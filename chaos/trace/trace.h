@@ -1,9 +1,12 @@
 // The events of one run of an experiment, as a JSON document. The story and the diagram are derived from them.
 //
 // A trace is an object with the fields `format`, `experiment`, `nodes`, `cast` (the nodes that L, F1, ... stand for),
-// `events`, `verdicts` and `summary`. Each event is on a line of its own. It has `t`, the simulated time in
-// milliseconds, `s`, the number of the simulator's step, and `e`, its type. Events with the same `s` happen together,
-// and their order has no meaning for the protocol. The types and their other fields:
+// `events`, `verdicts` and `summary`. If nodes commit too early, `beliefs` lists those entries (beliefs.h), each with
+// `index`, `term` and perhaps `until`.
+//
+// Each event is on a line of its own. It has `t`, the simulated time in milliseconds, `s`, the number of the
+// simulator's step, and `e`, its type. Events with the same `s` happen together, and their order has no meaning for the
+// protocol. The types and their other fields:
 //
 //   TYPE       FIELDS (a colon after a field introduces its meaning or its possible values)
 //   action     action: its position in the experiment, do, nodes, its other fields; why: if it could not be done

@@ -101,7 +101,7 @@ TEST(Scenarios, ReportsShowTheRunsWithAndWithoutTheProtection) {
   EXPECT_THAT(first, HasSubstr("That is harmless"));
   EXPECT_THAT(first, HasSubstr("sends the write a1=v again"));
   EXPECT_THAT(text, HasSubstr("entries_overwritten: 5"));
-  EXPECT_THAT(second, HasSubstr("[1 *a1=v*]"));
+  EXPECT_THAT(second, HasSubstr("{1 *a1=v*}"));
   EXPECT_THAT(second, HasSubstr("The confirmed write a1=v is gone."));
   EXPECT_THAT(second, HasSubstr("5 violations of the guarantee that an acknowledged write is in every log"));
 }

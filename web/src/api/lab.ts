@@ -150,5 +150,8 @@ export interface Trace {
   experiment: Experiment;
   nodes: string[];
   events: TraceEvent[];
+  // The log entries that a node has treated as committed before a majority had stored them. Such an entry really is
+  // committed after `until` events, or else never.
+  beliefs?: { index: number; term: number; until?: number }[];
   summary: Record<string, number | boolean | null>;
 }

@@ -11,7 +11,7 @@ export interface StepEntry {
   focus?: boolean;
   // Whether the node's disk lacks the entry.
   unsynced?: boolean;
-  // Whether the node treats the entry as committed, although it is not. See `Belief`.
+  // Whether the node treats the entry as committed, although it is not. See `Trace.beliefs`.
   believed?: boolean;
 }
 
@@ -70,20 +70,11 @@ export interface Verdict {
   steps?: number[];
 }
 
-// A log entry that a node has treated as committed before a majority had stored it. It really is committed after
-// `until` events, or else never.
-export interface Belief {
-  index: number;
-  term: number;
-  until?: number;
-}
-
 export interface Run {
   trace: Trace;
   outcome: { text: string; bad: boolean };
   verdicts: Verdict[];
   steps: Step[];
-  beliefs: Belief[];
 }
 
 // A row of the table that compares the runs with and without the protection. For each run that has a step in this row,

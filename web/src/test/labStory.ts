@@ -138,7 +138,6 @@ export const story: Story = {
       { ...stepWith(30, "n1 answers OK.", [nodeOf("n1", [noOp, write], isolated), follower], "op:1"), number: 2 },
       { ...deletion, bad: true, number: 4 },
     ],
-    beliefs: [],
   },
   on: {
     trace,
@@ -150,7 +149,6 @@ export const story: Story = {
       stepWith(50, "The client gives up.", [nodeOf("n1", [noOp, write], { ...isolated, commit: 1 }), follower]),
       deletion,
     ].map((step, row) => ({ ...step, number: row + 1 })),
-    beliefs: [],
   },
   rows: [
     { on: 0, off: 0, same: true },

@@ -17,6 +17,8 @@ import { RAFT_DETAILS } from "@/features/lab/player/details";
 import { Film } from "@/features/lab/player/film";
 import { Player } from "@/features/lab/player/Player";
 import { sceneOf, type Scene } from "@/features/lab/player/scene";
+import { LogTable } from "@/features/lab/sandbox/LogTable";
+import { Recording } from "@/features/lab/sandbox/recording";
 import { numberedAlone, runNamesOf, stepsOf } from "@/features/lab/story/rows";
 import { call, tell } from "@/test/labEngine";
 
@@ -78,7 +80,7 @@ function expectSameNode(shown: StepNode, node: ReplayedNode, isReal: (key: strin
 
 function expectSamePanel(story: Story, run: RunName, row: number, replay: TraceReplay, where: string) {
   const cursor = cursorOf(story, selectRow(row, run));
-  const markup = renderToStaticMarkup(createElement(StatePanel, { run: story[run]!, replay, cursor, which: "" }));
+  const markup = renderToStaticMarkup(createElement(StatePanel, { replay, cursor, which: "" }));
   const [heading, ...panels] = markup.split("<b>");
   expect(heading, where).toContain(`after step ${row + 1}`);
   cursor.step!.nodes.forEach(({ role, log, base, commit }, position) => {
@@ -138,7 +140,7 @@ it.each(stories)("all views of $name show the same at each step", async ({ tell 
     const [replay, lanes] = [new TraceReplay(run.trace), diagramOf(run.trace).roleIntervals];
     const film = new Film(run, { ...RAFT_DETAILS, noops: "all" });
     const commits = realCommits(run, replay);
-    if (experiment.off.length === 0 && experiment.swarm === undefined) expect(run.beliefs).toEqual([]);
+    if (experiment.off.length === 0 && experiment.swarm === undefined) expect(run.trace.beliefs).toBeUndefined();
     stepsOf(story, name).forEach(({ row, step }, index) => {
       const where = `run "${name}", step ${row + 1}`;
       const isReal = (key: string) => (commits.get(key) ?? Infinity) <= step.end;
@@ -170,6 +172,13 @@ it("a write on two of five servers is only believed committed", async () => {
   const boxes = off!.steps.flatMap((_, index) => sceneOf(film.momentOf(index)).nodes.flatMap((node) => node.entries!));
   const states = boxes.filter(({ text }) => text.includes("order-34")).map(({ state }) => state);
   expect(new Set(states)).toEqual(new Set(["unsafe", "lost"]));
+});
+
+it("the sandbox marks an entry that an isolated leader commits alone", async () => {
+  const { trace } = (await storyOf("ack-before-quorum")).off!;
+  const scene = new Recording({ ...trace, verdicts: [] }).sceneAt(1000);
+  const markup = renderToStaticMarkup(createElement(LogTable, { scene }));
+  expect(markup.match(/believed committed/g)).toHaveLength(1);
 });
 
 it("a deleted list of voters is shown as deleted", async () => {

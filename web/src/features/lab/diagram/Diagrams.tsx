@@ -99,7 +99,7 @@ export function Diagrams({ story, titles, cursor, evidence, onTime, onRow, onAct
         message to inspect {onAction && "or drop "}it.
       </p>
       <div className="grid items-start gap-4 text-[0.8125rem] @2xl:grid-cols-2">
-        <StatePanel run={story[cursor.run]!} replay={current.replay} cursor={cursor} which={titles[cursor.run]} />
+        <StatePanel replay={current.replay} cursor={cursor} which={titles[cursor.run]} />
         <MessagePanel
           run={current}
           cursor={cursor.t}

@@ -1,5 +1,4 @@
 // Shows the state of every node at the cursor.
-import type { Run } from "@/api/story";
 import type { LogEntry } from "@/api/traceEvents";
 import { classNames } from "@/components/classNames";
 import { Panel } from "@/components/Panel";
@@ -7,7 +6,7 @@ import type { Cursor } from "@/features/lab/cursor";
 import { describeRole, getNonVoterRole } from "@/features/lab/diagram/members";
 import { formatConfiguration } from "@/state/configuration";
 import { isOnDisk, shownRole, type ReplayedNode, type TraceReplay } from "@/features/lab/diagram/traceReplay";
-import { isOnlyBelieved } from "@/features/lab/story/beliefs";
+import { isOnlyBelieved } from "@/features/lab/diagram/beliefs";
 
 const COLOURS: Record<string, string> = {
   Leader: "text-leader",
@@ -82,13 +81,12 @@ function NodeState({ node, isBelieved }: NodeProps) {
 }
 
 interface StatePanelProps {
-  run: Run;
   replay: TraceReplay;
   cursor: Cursor;
   which: string;
 }
 
-export function StatePanel({ run, replay, cursor: { t, step }, which }: StatePanelProps) {
+export function StatePanel({ replay, cursor: { t, step }, which }: StatePanelProps) {
   const count = step?.end ?? replay.count(t);
   return (
     <Panel title={`Nodes at ${t.toFixed(1)} ms`}>
@@ -98,7 +96,7 @@ export function StatePanel({ run, replay, cursor: { t, step }, which }: StatePan
       </p>
       <ul className="flex flex-col gap-1.5 px-3 pb-3">
         {replay.after(count).map((node) => (
-          <NodeState key={node.id} node={node} isBelieved={(entry) => isOnlyBelieved(run.beliefs, entry, count)} />
+          <NodeState key={node.id} node={node} isBelieved={(entry) => isOnlyBelieved(replay.trace, entry, count)} />
         ))}
       </ul>
     </Panel>

@@ -182,7 +182,7 @@ export class TraceReplay {
   private readonly checkpoints: ReplayedNode[][] = [];
   private readonly nodeIndex: Map<string, number>;
 
-  constructor(private readonly trace: Trace) {
+  constructor(readonly trace: Trace) {
     this.nodeIndex = new Map(trace.nodes.map((id, index) => [id, index]));
     const nodes = initialNodes(trace);
     trace.events.forEach((event, index) => {

@@ -4,7 +4,7 @@ import { isOnDisk, type ReplayedNode } from "@/features/lab/diagram/traceReplay"
 import { spaced, ticketOf } from "@/features/lab/player/exchange";
 import { entriesIn, isSame, type History, type PlacedEvent } from "@/features/lab/player/history";
 import type { Moment } from "@/features/lab/player/moment";
-import { isOnlyBelieved } from "@/features/lab/story/beliefs";
+import { isOnlyBelieved } from "@/features/lab/diagram/beliefs";
 
 export interface Entry {
   key: string;
@@ -110,7 +110,7 @@ function entryOf(moment: Moment, node: ReplayedNode, entry: LogEntry, lostAt?: n
     const isApplied = history.last("apply", count, (event) => event.index === index && event.term === term);
     return withCommitNote("uncommitted", !isApplied && "not committed");
   }
-  return isOnlyBelieved(moment.beliefs ?? [], entry, count)
+  return isOnlyBelieved(history.trace, entry, count)
     ? withCommitNote("unsafe", "believed committed")
     : withCommitNote("committed", "committed");
 }

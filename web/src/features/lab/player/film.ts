@@ -168,7 +168,6 @@ export class Film {
       details,
       count,
       since: this.spanOf(index).since,
-      beliefs: run.beliefs,
       step: run.steps[index],
       previous: run.steps[index - 1],
     };

@@ -1,4 +1,4 @@
-import type { Belief, Step } from "@/api/story";
+import type { Step } from "@/api/story";
 import type { Details } from "@/features/lab/player/details";
 import type { History } from "@/features/lab/player/history";
 
@@ -12,7 +12,6 @@ export interface Moment {
   // The current step and the one before it. The sandbox has no steps.
   step?: Step | undefined;
   previous?: Step | undefined;
-  beliefs?: Belief[];
 }
 
 export const isAboutVotes = (step: Step | undefined): boolean =>

@@ -19,6 +19,7 @@ const ITEMS: [symbol: ReactNode, meaning: string][] = [
   [<MessageMark tone="other" text="?" />, "A check at startup, or an error such as “the node is down”"],
   [<MessageMark tone="append" text="x=1" lost />, "A lost message. A dotted red line is a cut link."],
   [<Entry term={1} text="x=1" committed />, "An entry from term 1. The node knows that it is committed."],
+  [<Entry term={1} text="x=1" committed believed />, "Believed committed, although no majority has stored it."],
   [<Entry term={2} text="no-op" committed={false} />, "Not known to be committed. Each new leader adds a no-op."],
   ["●", "matchIndex: the leader knows that the node has stored the log up to here."],
   ["▲", "nextIndex: the entry that the leader sends next. It moves on before the reply arrives."],

@@ -11,8 +11,15 @@ const MIN_COLUMNS = 8;
 
 export const termColour = (term: number): string => `var(--series-${(term + 5) % 6})`;
 
-export function Entry({ term, text, committed }: { term: number; text: string; committed: boolean }) {
-  const colour = termColour(term);
+interface EntryProps {
+  term: number;
+  text: string;
+  committed: boolean;
+  believed?: boolean;
+}
+
+export function Entry({ term, text, committed, believed }: EntryProps) {
+  const colour = believed ? "var(--down)" : termColour(term);
   return (
     <span
       style={{ borderColor: colour, background: `color-mix(in srgb, ${colour} ${committed ? 24 : 0}%, transparent)` }}
@@ -21,12 +28,17 @@ export function Entry({ term, text, committed }: { term: number; text: string; c
         !committed && "border-dashed",
       )}
     >
-      <b>t{term}</b> {text}
+      <b>
+        t{term}
+        {believed && " !"}
+      </b>{" "}
+      {text}
     </span>
   );
 }
 
-export const LogTable = memo(function LogTable({ scene: { nodes, leaders } }: { scene: Scene }) {
+export const LogTable = memo(function LogTable({ scene }: { scene: Scene }) {
+  const { nodes, leaders } = scene;
   const leader = leaders[0];
   const columns = Math.max(MIN_COLUMNS, ...nodes.map(({ log }) => (log.at(-1)?.[0] ?? 0) + 1));
   const indexes = Array.from({ length: columns }, (_, column) => column + 1);
@@ -66,14 +78,19 @@ export const LogTable = memo(function LogTable({ scene: { nodes, leaders } }: { 
                   {indexes.map((index) => {
                     const entry = entries.get(index);
                     const committed = index <= node.commit;
+                    const believed = committed && entry !== undefined && scene.isOnlyBelieved(entry);
                     return (
                       <td key={index} className={classNames("px-px py-0", !node.up && "grayscale")}>
                         {entry ? (
-                          <Entry term={entry[1]} text={entryLabel(entry)} committed={committed} />
+                          <Entry term={entry[1]} text={entryLabel(entry)} committed={committed} believed={believed} />
                         ) : (
                           <span className="block h-8 min-w-11 rounded bg-raised" />
                         )}
-                        {entry && <span className="sr-only">{committed ? ", committed" : ", not committed"}</span>}
+                        {entry && (
+                          <span className="sr-only">
+                            {believed ? ", believed committed" : committed ? ", committed" : ", not committed"}
+                          </span>
+                        )}
                         <span aria-hidden="true" className="-mt-1 block h-3 text-center text-xs leading-[0.625rem]">
                           {index === match ? "●" : index === next && "▲"}
                         </span>

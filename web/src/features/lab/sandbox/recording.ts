@@ -1,7 +1,8 @@
 // Looks up the state of a simulated cluster at any time. All values come from the trace of the lab's engine.
 import type { Trace } from "@/api/lab";
 import type { Verdict } from "@/api/story";
-import { entryLabel, eventsOfType, type EventType, type TraceEvent } from "@/api/traceEvents";
+import { entryLabel, eventsOfType, type EventType, type LogEntry, type TraceEvent } from "@/api/traceEvents";
+import { isOnlyBelieved } from "@/features/lab/diagram/beliefs";
 import { diagramOf, type DiagramData } from "@/features/lab/diagram/diagramData";
 import type { ReplayedNode } from "@/features/lab/diagram/traceReplay";
 import { RAFT_DETAILS } from "@/features/lab/player/details";
@@ -27,6 +28,7 @@ export interface Scene {
   nodes: ReplayedNode[];
   // The running nodes that believe that they lead, the one with the highest term first.
   leaders: ReplayedNode[];
+  isOnlyBelieved: (entry: LogEntry) => boolean;
   picture: DrawnScene;
   anyCut: boolean;
   journal: JournalLine[];
@@ -89,6 +91,7 @@ export class Recording {
     return {
       nodes,
       leaders: nodes.filter(({ up, role }) => up && role === "Leader").sort((a, b) => b.term - a.term),
+      isOnlyBelieved: (entry) => isOnlyBelieved(this.trace, entry, count),
       picture,
       anyCut: picture.cut.length > 0,
       journal: this.journal.filter((line) => line.t <= t),

@@ -1,4 +1,4 @@
-#include "chaos/story/beliefs.h"
+#include "chaos/trace/beliefs.h"
 
 #include <algorithm>
 #include <set>
