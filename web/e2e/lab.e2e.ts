@@ -188,6 +188,17 @@ describe("the diagram", () => {
     await expect.poll(() => selectedStep().getAttribute("aria-label")).toBe(`Step ${lastRow + 1}`);
   });
 
+  it("stays in its run when the next step belongs to the other run", async () => {
+    const row = STORY.rows.findIndex(({ off }) => off === undefined);
+    await open(`${PATH}#view=diagram&step=${row}`);
+    await page.getByRole("tabpanel", { name: "Diagram" }).getByRole("button", { name: "Next step" }).click();
+    const { number } = STORY.off!.steps.find((step) => step.number > row)!;
+    await lab
+      .region(/^Nodes at/)
+      .getByText(new RegExp(`^Without .*, after step ${number}$`))
+      .waitFor();
+  });
+
   it("shows the evidence of a verdict up to the event that removed the write", async () => {
     await open(`${PATH}#step=1`);
     await lab.press("Show in the diagram");
