@@ -218,7 +218,7 @@ class ElectionNarrator {
     if (!problem.empty()) step.text.Add(problem);
     step.describe_end = [term = winner.term](const ReplayedCluster& view, Paragraph& text) {
       for (const NodeView& other : view.nodes()) {
-        if (!other.leads() || other.term >= term) continue;
+        if (!other.leads() || other.paused || other.term >= term) continue;
         text.Add(other.id, "$ still thinks it is the leader.", "$ still think they are the leader.");
       }
     };

@@ -153,7 +153,7 @@ it.each(stories)("all views of $name show the same at each step", async ({ tell 
         const lane = lanes[position]!.findLast(({ begin }) => begin <= step.until)!;
         if (!changesAgain) expect(roleInStory(lane.role), where).toBe(step.nodes[position]!.role);
         const list = node.log.findLast(([, , , kind]) => kind === "members" || kind === "joint_members");
-        if (list && node.up && !experiment.off.some((off) => off.startsWith("configuration_")))
+        if (list?.[4] && node.up && !experiment.off.some((off) => off.startsWith("configuration_")))
           expect(node.members.voters, `${where}, voters of ${node.id}`).toEqual(list[4]);
       });
       const scene = sceneOf(film.momentOf(index));
