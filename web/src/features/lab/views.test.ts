@@ -22,7 +22,7 @@ import { Recording } from "@/features/lab/sandbox/recording";
 import { numberedAlone, runNamesOf, stepsOf } from "@/features/lab/story/rows";
 import { call, tell } from "@/test/labEngine";
 
-vi.mock("@/components/useSize", () => ({ useSize: () => [null, { width: 600 }] }));
+vi.mock("@/features/lab/player/Picture", () => ({ Picture: () => null }));
 vi.setConfig({ testTimeout: 120_000 });
 
 const incidents = await call<Incident[]>("catalogue");
@@ -194,7 +194,6 @@ it("the player of an exercise counts only the steps of its run", async () => {
   const story = await storyOf("one-cut");
   const { steps } = story.off!;
   expect(steps.at(-1)!.number).toBeGreaterThan(steps.length);
-  vi.stubGlobal("innerHeight", 900);
   const alone = numberedAlone(story, "off");
   const markup = renderToStaticMarkup(createElement(Player, { story: alone, run: "off", from: steps.length - 1 }));
   expect(markup).toContain(`aria-valuetext="Step ${steps.length}"`);
