@@ -488,7 +488,8 @@ SimulationResult RunSimulation(const sim::ApplicationFactory& factory, const Sim
   SetViolation(result, PrepareFor(application.get(), chosen));
   if (!result.first_violation) result = RunAndRestore(*application, options, chosen);
   const auto goes_on = [&] {
-    return !result.first_violation && !result.undecided && options.quiet_phase && !chosen.operations;
+    return !result.first_violation && !result.undecided && options.quiet_phase && options.extra_runs &&
+           !chosen.operations;
   };
   if (goes_on() && options.seed % kStreamRunEvery == 0 && application->NewStateMachine()->stored())
     AddStreamRun(factory, options, chosen, result);

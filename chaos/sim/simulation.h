@@ -30,6 +30,7 @@ struct SimulationOptions {
   BandwidthMode bandwidth = BandwidthMode::kBySeed;
   bool quiet_phase = true;  // whether the cluster must recover after the faults; if false, the run ends with the faults
   SimObserver* observer = nullptr;  // receives every event of the run
+  bool extra_runs = true;           // see SimulationResult::has_extra_run
 };
 
 enum class Verdict {

@@ -77,7 +77,9 @@ int PrintJson(const nlohmann::ordered_json& json) {
 }
 
 // Runs one seed, prints its result as a line of JSON, and returns whether the seed has passed.
-bool RunSeed(const SimulationOptions& options) {
+bool RunSeed(SimulationOptions options) {
+  // A failure that is provoked on purpose must have an experiment, and an extra run has none.
+  options.extra_runs = options.protections == Protections{};
   const SimulationResult result = RunSimulation(options);
   const bool passed = result.verdict == Verdict::kPassed;
   nlohmann::ordered_json json = {{"seed", options.seed},
