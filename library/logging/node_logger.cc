@@ -127,7 +127,10 @@ void NodeLogger::WatchLeader(const RaftCore& core) {
   // An empty node that may not bootstrap says so itself. Its wait for a leader begins afterwards.
   if (!core.may_bootstrap() && !core.log().last().index) return leaderless_since_.reset();
   if (now_ < std::max(*leaderless_since_, awake_since_) + SilenceLimit(core.timings())) return;
-  if (!std::exchange(warned_of_no_leader_, true)) log_.Warn("no leader: waiting for a majority of the voters");
+  if (std::exchange(warned_of_no_leader_, true)) return;
+  LogFields fields;
+  if (!core.may_vote()) fields.emplace_back("own_vote", "suspended until the other members admit this node");
+  log_.Warn("no leader: waiting for a majority of the voters", fields);
 }
 
 void NodeLogger::WatchPeers(const RaftCore& core) {
