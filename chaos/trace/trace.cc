@@ -16,7 +16,7 @@ namespace {
 
 using Fields = Trace::Fields;
 
-// What a node does within this time after a message has arrived counts as its reaction.
+// A node's steps within this time after a message has arrived count as its reaction.
 constexpr Duration kReactionTime = std::chrono::microseconds(500);
 
 std::string_view NameOf(SimObserver::Process what) {

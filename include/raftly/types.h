@@ -108,7 +108,7 @@ struct HardState {
   bool operator==(const HardState&) const = default;
 };
 
-// What a node may assume when it starts on an empty data directory (docs/identity.md#bootstrap).
+// The assumption of a node that starts on an empty data directory (docs/identity.md#bootstrap).
 enum class InitialClusterState {
   kAuto,      // nothing: it may have lost its data, so it first makes sure that no cluster exists
   kNew,       // this is a first start: it does not wait for peers that are silent

@@ -22,7 +22,7 @@ class BootstrapRule {
   // call to a host name fails while that name is being looked up.
   static constexpr Duration kAnswerTimeout = std::chrono::seconds(1);
 
-  // What a node adds to the rule if it may have lost its data directory. The defaults are those of a first start.
+  // The further rules for a node that may have lost its data directory. The defaults are those of a first start.
   struct Caution {
     bool every_veto_suspends_vote = false;
     bool votes_only_after_asking = false;

@@ -15,7 +15,7 @@ namespace raftly::client {
 // Gets the id of an event, and its change unless the event only reports the position. Returns false to end the watch.
 using OnWatchEvent = std::function<bool(const std::string& id, std::optional<Change> change)>;
 
-// What a watch does if some nodes no longer store its changes, and the others are unavailable.
+// The reaction of a watch if some nodes no longer store its changes, and the others are unavailable.
 enum class IfGone { kWaitForOtherNodes, kFail };
 
 // Like Client::Watch, but reports all events.

@@ -25,7 +25,7 @@ export interface OperationResult {
   elapsedMs: number;
   // A confirmation, an error message, or the size of the value that was read.
   text: string;
-  // What a get has read.
+  // The result of a get.
   found?: ResponseOf<"getKey">;
   // Describes when the key that was read or written goes away.
   expiry?: string;

@@ -17,7 +17,7 @@ interface StepFields {
   choices: string;
 }
 
-// What the user has changed. Apply takes the fields of all steps, also of those that are no longer selected.
+// The user's changes. Apply takes the fields of all steps, also of those that are no longer selected.
 export interface TextChanges {
   title?: string;
   steps?: Record<string, StepFields>;

@@ -5,7 +5,7 @@ import { useEffect, useState } from "react";
 export type DraftStore = Map<string, unknown>;
 
 export interface Draft<Values> {
-  // What the form shows: the draft, or else the values of the open experiment.
+  // The form's values: the draft, or else the values of the open experiment.
   values: Values;
   exists: boolean;
   set: (values: Values) => void;
