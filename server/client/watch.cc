@@ -29,7 +29,8 @@ constexpr size_t kMaxErrorBytes = 4096;
 class Stream {
  public:
   // The stream writes the id of each event to `last_id`, so that the watch can resume there on a new connection.
-  Stream(std::string& last_id, const OnWatchEvent& on_event) : last_id_(last_id), on_event_(on_event) {}
+  Stream(Endpoints& endpoints, std::string& last_id, const OnWatchEvent& on_event)
+      : endpoints_(endpoints), last_id_(last_id), on_event_(on_event) {}
 
   // Receives changes until the stream ends, and returns why it ended. After Unavailable or OutOfRange, the caller can
   // try to continue the watch on another server. The first event must arrive within `timeout`.
@@ -39,6 +40,7 @@ class Stream {
     client.set_read_timeout(kMaxAttemptTimeout);
     cutoff_.emplace(client, Clock::now() + timeout, stop);
     const auto on_head = [&](const httplib::Response& response) {
+      endpoints_.ReportContact();  // other calls must not give up while the stream is open
       if (!ComesFromRaftly(response)) {
         foreign_status_ = response.status;
         return false;
@@ -106,6 +108,7 @@ class Stream {
     return absl::OkStatus();
   }
 
+  Endpoints& endpoints_;
   std::string& last_id_;
   const OnWatchEvent& on_event_;
   const Origin origin_;
@@ -148,7 +151,7 @@ absl::Status WatchEvents(Endpoints& endpoints, std::chrono::milliseconds deadlin
     const Clock::duration timeout = endpoints.AttemptTimeout(give_up);
     SetConnectTimeout(*connection,
                       std::chrono::ceil<std::chrono::microseconds>(std::min(timeout, endpoints.ConnectTimeout())));
-    Stream stream(last_id, on_event);
+    Stream stream(endpoints, last_id, on_event);
     absl::Status end = stream.Run(*connection, target, timeout, stop);
     if (!absl::IsUnavailable(end) && !absl::IsOutOfRange(end)) return end;
     const httplib::Error error = stream.error();

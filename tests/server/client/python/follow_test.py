@@ -6,6 +6,7 @@ import random
 import signal
 import subprocess
 import threading
+import time
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 from itertools import islice
@@ -17,6 +18,7 @@ from support import (
     ScriptedServer,
     Unfinished,
     eventually,
+    free_ports,
     main,
     program,
     raw_event_stream,
@@ -102,6 +104,22 @@ class FirstCopy(unittest.TestCase):
         self.assertEqual((result.returncode, result.stdout), (1, ""))
         self.assertIn("no consistent copy in 4 attempts", result.stderr)
         self.assertIn("before index 70", result.stderr)
+
+    def test_export_goes_on_if_its_watch_is_the_first_to_reach_a_starting_server(self):
+        def watch():
+            time.sleep(1)  # without -deadline, a client that has reached no server gives up after this time
+            return stays(at(5))
+
+        reached = False
+        while not reached:  # on a busy machine, the client may give up before the server listens
+            [port] = free_ports(1)
+            command = [program("raftly-client"), f"127.0.0.1:{port}", "list", "-all"]
+            with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as client:
+                time.sleep(0.2)
+                with ScriptedServer(watch, page(5, a=4), port=port) as server:
+                    output, _ = client.communicate(timeout=TIMEOUT)
+            reached = bool(server.requests)
+        self.assertEqual(output, "a = v\n")
 
     def test_export_with_stale_or_after_needs_no_watch(self):
         for flags in (["-stale"], ["-after", "0"]):

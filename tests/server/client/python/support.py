@@ -70,13 +70,13 @@ class ScriptedServer:
     An answer may be a function that returns the response. GET /api/index is not part of the script: it always gets the
     index 5."""
 
-    def __init__(self, *answers):
+    def __init__(self, *answers, port=0):
         self._answers = answers
         self.requests = []
         self._lock = threading.Lock()
         self._connections = []
         self.index_requests = 0
-        self._listener = socket.create_server(("127.0.0.1", 0))
+        self._listener = socket.create_server(("127.0.0.1", port))
         self.address = "127.0.0.1:%d" % self._listener.getsockname()[1]
         self._thread = threading.Thread(target=self._serve)
         self._thread.start()
