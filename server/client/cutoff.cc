@@ -2,9 +2,11 @@
 
 #include <fcntl.h>
 #include <httplib.h>
+#include <pthread.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <csignal>
 #include <thread>
 #include <utility>
 #include <vector>
@@ -71,7 +73,14 @@ void Cutoff::SetDeadline(Clock::time_point deadline) {
   deadline_ = deadline;
   Deadlines& deadlines = DeadlinesOfProcess();
   deadlines.requests.push_back(this);
-  if (!std::exchange(deadlines.has_thread, true)) std::thread(CutOverdueRequests).detach();
+  if (std::exchange(deadlines.has_thread, true)) return;
+  // The thread outlives the call. Without this mask, it would get the signals that the program blocks afterwards.
+  sigset_t all;
+  sigset_t before;
+  sigfillset(&all);
+  pthread_sigmask(SIG_SETMASK, &all, &before);
+  std::thread(CutOverdueRequests).detach();
+  pthread_sigmask(SIG_SETMASK, &before, nullptr);
 }
 
 // A request is cut again in each round, because httplib may go on to the next address of a host.

@@ -491,6 +491,17 @@ class ListTest(CommandTest):
             self.assertIn(f"limit={limit} ", server.requests[-1].line)
 
 
+class SignalTest(CommandTest):
+    def test_thread_for_deadlines_takes_no_signals(self):
+        # It outlives the call, and would get a signal that the library's user blocks afterwards.
+        with ScriptedServer(HANG) as server:
+            pid = self.start("get", "k", address=server.address).pid
+            self.assertTrue(eventually(lambda: server.requests))
+            masks = {int(task.name): int(re.search(r"SigBlk:\t(\w+)", (task / "status").read_text())[1], 16)
+                     for task in pathlib.Path(f"/proc/{pid}/task").iterdir()}
+        self.assertEqual([thread for thread, mask in masks.items() if not mask >> (signal.SIGTERM - 1) & 1], [pid])
+
+
 class DeleteTest(CommandTest):
     def test_prefix_of_several_pages_is_deleted_completely(self):
         self.client.put(self.name + "0", "kept")
