@@ -113,7 +113,7 @@ describe("a value that is not UTF-8", () => {
     expect(dashboard.pageErrors).toEqual([]);
   });
 
-  it("that arrives during an edit is shown in the conflict, and Reload closes the editor", async () => {
+  it("that arrives during an edit is shown in the conflict, and discarding closes the editor", async () => {
     await put("k", "text");
     await open();
     await toggle("k");
@@ -123,7 +123,7 @@ describe("a value that is not UTF-8", () => {
     const conflict = row("k").locator("[data-conflict]");
     await expect.poll(() => conflict.textContent()).toContain("binary, 2.0 KiB");
     await expect(download(conflict)).resolves.toEqual(["k", BYTES]);
-    await press("Reload", conflict);
+    await press("Discard my change", conflict);
     await row("k").getByLabel("New value").waitFor({ state: "detached" });
     await expect(download(row("k"))).resolves.toEqual(["k", BYTES]);
   });
@@ -256,7 +256,7 @@ describe("a write", () => {
     await row("k").getByLabel("New value").fill("mine");
     await put("k", "theirs");
     await press("Save", row("k"));
-    await press("Reload", row("k"));
+    await press("Discard my change", row("k"));
     await expect.poll(() => row("k").getByLabel("New value").inputValue()).toBe("theirs");
     await row("k").getByLabel("New value").fill("theirs and mine");
     await press("Save", row("k"));

@@ -8,13 +8,23 @@ interface TextFieldProps {
   multiline?: boolean;
   rows?: number;
   autoFocus?: boolean;
+  readOnly?: boolean;
 }
 
 const BOX = "mt-1 w-full rounded-md border border-line bg-page px-2 py-1.5 font-mono";
 
-export function TextField({ label, text, onChange, hint, multiline = false, rows = 2, autoFocus }: TextFieldProps) {
+export function TextField({
+  label,
+  text,
+  onChange,
+  hint,
+  multiline = false,
+  rows = 2,
+  autoFocus,
+  readOnly,
+}: TextFieldProps) {
   const id = useId();
-  const common = { id, value: text, autoFocus, spellCheck: false, className: BOX };
+  const common = { id, value: text, autoFocus, readOnly, spellCheck: false, className: BOX };
   return (
     <div>
       <div className="flex items-baseline justify-between gap-2">

@@ -36,7 +36,7 @@ export function ConflictBox({ now, overwrite, onOverwrite, onReload }: ConflictB
             {label}
           </Button>
         )}
-        <Button onClick={onReload}>{now ? "Reload" : "Close"}</Button>
+        <Button onClick={onReload}>Discard my change</Button>
       </div>
     </div>
   );

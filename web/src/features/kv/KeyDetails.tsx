@@ -54,7 +54,7 @@ export function KeyDetails({ row, actions }: { row: Row; actions: RowActions }) 
           <Button
             disabled={!!writing.forbidden || writing.busy}
             title={writing.forbidden}
-            onClick={() => actions.edit(row)}
+            onClick={() => actions.edit(key, row)}
           >
             Edit
           </Button>

@@ -46,9 +46,10 @@ export const KeyRow = memo(function KeyRow({ row, gone, expanded, edited, action
       <button
         type="button"
         aria-expanded={expanded}
+        disabled={edited !== undefined}
         onClick={() => actions.toggle(row.key)}
         className={classNames(
-          "relative grid w-full grid-cols-[0.75rem_minmax(0,2fr)_minmax(0,3fr)_minmax(3.5rem,auto)] items-baseline gap-x-2 px-2 py-1 text-left font-mono whitespace-pre hover:bg-raised/60",
+          "relative grid w-full grid-cols-[0.75rem_minmax(0,2fr)_minmax(0,3fr)_minmax(3.5rem,auto)] items-baseline gap-x-2 px-2 py-1 text-left font-mono whitespace-pre hover:enabled:bg-raised/60",
           "focus-visible:-outline-offset-2",
           gone && "text-muted line-through",
         )}

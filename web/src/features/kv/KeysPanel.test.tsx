@@ -75,6 +75,54 @@ it("keeps the edited value if another client deletes the key", async () => {
   await waitFor(() => expect(rows()).toHaveLength(2));
 });
 
+it("keeps an edited value while the user opens and edits other keys", async () => {
+  await show();
+  const row = open("a/1");
+  press("Edit");
+  type(/New value/, "mine");
+  open("a/1");
+  const other = open("a/2");
+  press("Edit");
+  fireEvent.click(within(other).getByRole("button", { name: "Cancel" }));
+  expect(within(row).getByLabelText(/New value/)).toHaveValue("mine");
+});
+
+it("keeps a new key if the user presses New key again", async () => {
+  await show();
+  press("New key…");
+  type("Initial value", "mine");
+  press("New key…");
+  expect(screen.getByLabelText("Initial value")).toHaveValue("mine");
+});
+
+it.each([
+  ["Edit", "Save", [/New value/, /Time to live/]],
+  ["New key…", "Create", ["New key", "Initial value", /Time to live/]],
+])("takes no input after %s and %s, because the response closes the form", async (begin, submit, labels) => {
+  await show();
+  open("b");
+  press(begin);
+  type(labels[0]!, "c");
+  const release = server.hold(/^\/keys\//);
+  press(submit);
+  for (const label of labels) expect(screen.getByLabelText(label)).toHaveAttribute("readonly");
+  release();
+  await waitFor(() => expect(screen.queryByRole("button", { name: submit })).toBeNull());
+});
+
+it("does not claim to have created a key after the user has given up in a conflict", async () => {
+  await show();
+  type("Prefix", "a/");
+  await waitFor(() => expect(rows()).toHaveLength(2));
+  press("New key…");
+  type("New key", "b");
+  press("Create");
+  const giveUp = within(await screen.findByRole("alert")).getAllByRole("button")[1]!;
+  fireEvent.click(giveUp);
+  expect(screen.queryByText(/was created/)).toBeNull();
+  expect(giveUp).toHaveTextContent("Discard my change");
+});
+
 it("offers to add only if the value is a number", async () => {
   await show();
   open("a/1");

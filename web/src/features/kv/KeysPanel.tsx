@@ -24,7 +24,8 @@ export function KeysPanel({ active }: { active: boolean }) {
   const permissionError = usePermissionError("write");
   const [creating, setCreating] = useState(false);
   const [open, setOpen] = useState<string>();
-  const [edited, setEdited] = useState<KeyEntry>();
+  // The entries whose forms are open. Their rows stay expanded, so that no click elsewhere discards what was typed.
+  const [edited, setEdited] = useState<readonly KeyEntry[]>([]);
   // A key that the user just created but that the list does not show, for example because it is filtered out.
   const [unlistedKey, setUnlistedKey] = useState<string>();
   const list = useRef<HTMLUListElement>(null);
@@ -32,23 +33,21 @@ export function KeysPanel({ active }: { active: boolean }) {
 
   const actions = useMemo<RowActions>(
     () => ({
-      toggle: (key) => {
-        setOpen((before) => (before === key ? undefined : key));
-        setEdited(undefined);
-      },
-      edit: setEdited,
+      toggle: (key) => setOpen((before) => (before === key ? undefined : key)),
+      edit: (key, entry) => setEdited((before) => before.filter((other) => other.key !== key).concat(entry ?? [])),
       applyLocalChange,
       onDeleted: () => list.current?.focus(),
     }),
     [applyLocalChange],
   );
   const rows = withEdited(watchedKeys.list.rows, edited);
+  const isEdited = (key: string) => edited.some((entry) => entry.key === key);
   const isListed = (key: string) => key.startsWith(watchedKeys.prefix) && findSpan(watchedKeys.list, key) !== undefined;
-  const created = (key: string | undefined) => {
+  const closeNewKey = (key?: string, created = false) => {
     setCreating(false);
     if (key === undefined) return;
     const listed = isListed(key);
-    setUnlistedKey(listed ? undefined : key);
+    setUnlistedKey(created && !listed ? key : undefined);
     if (listed) setOpen(key);
   };
 
@@ -59,11 +58,10 @@ export function KeysPanel({ active }: { active: boolean }) {
           <TextField label="Prefix" text={typed} onChange={setTyped} hint="empty for all keys" />
         </div>
         <Button
-          aria-expanded={creating}
           aria-describedby={permissionError && reason}
-          disabled={permissionError !== undefined}
+          disabled={creating || permissionError !== undefined}
           onClick={() => {
-            setCreating(!creating);
+            setCreating(true);
             setUnlistedKey(undefined);
           }}
         >
@@ -75,7 +73,7 @@ export function KeysPanel({ active }: { active: boolean }) {
           {permissionError}
         </p>
       )}
-      {creating && <NewKeyForm prefix={prefix} applyLocalChange={applyLocalChange} onClose={created} />}
+      {creating && <NewKeyForm prefix={prefix} applyLocalChange={applyLocalChange} onClose={closeNewKey} />}
       {unlistedKey !== undefined && !isListed(unlistedKey) && (
         <p role="status" className="text-xs break-words text-leader">
           <PrintableText text={shorten(unlistedKey, 60)} /> was created, but is not in the list below.
@@ -93,9 +91,9 @@ export function KeysPanel({ active }: { active: boolean }) {
             <KeyRow
               key={row.key}
               row={row}
-              gone={row.key === edited?.key && isListed(row.key) && !watchedKeys.list.rows.includes(row)}
-              expanded={row.key === open}
-              edited={row.key === open && row.key === edited?.key ? edited : undefined}
+              gone={isEdited(row.key) && isListed(row.key) && !watchedKeys.list.rows.includes(row)}
+              expanded={row.key === open || isEdited(row.key)}
+              edited={edited.find(({ key }) => key === row.key)}
               actions={actions}
             />
           ))}
@@ -110,10 +108,11 @@ export function KeysPanel({ active }: { active: boolean }) {
   );
 }
 
-// Keeps the row that the user is editing in the list, even if another client has deleted its key.
-function withEdited(rows: readonly Row[], edited: KeyEntry | undefined): readonly Row[] {
-  if (!edited || rows.some(({ key }) => key === edited.key)) return rows;
-  return [...rows, { ...edited, changed: false }].sort((a, b) => compareKeys(a.key, b.key));
+// Keeps the rows that the user is editing in the list, even if another client has deleted their keys.
+function withEdited(rows: readonly Row[], edited: readonly KeyEntry[]): readonly Row[] {
+  const missing = edited.filter((entry) => !rows.some(({ key }) => key === entry.key));
+  if (missing.length === 0) return rows;
+  return [...rows, ...missing.map((entry) => ({ ...entry, changed: false }))].sort((a, b) => compareKeys(a.key, b.key));
 }
 
 function useDebounced(text: string): string {

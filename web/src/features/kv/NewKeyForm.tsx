@@ -15,8 +15,8 @@ interface NewKeyFormProps {
   // Initial text of the field for the key.
   prefix: string;
   applyLocalChange(change: KeyChange): void;
-  // Called with the new key, or with undefined if the user cancelled.
-  onClose(key?: string): void;
+  // `key` is the key to show next: the one that the form has `created`, or the existing one that was in its way.
+  onClose(key?: string, created?: boolean): void;
 }
 
 // Creates a key. If it exists already, the user decides whether to overwrite it.
@@ -32,7 +32,7 @@ export function NewKeyForm({ prefix, applyLocalChange, onClose }: NewKeyFormProp
 
   const save = async (expectedVersion: number) => {
     if (wrong || problem || Number.isNaN(ttl_ms)) return;
-    if (await writing.send({ op: "put", key, value, expectedVersion, ttl_ms })) onClose(key);
+    if (await writing.send({ op: "put", key, value, expectedVersion, ttl_ms })) onClose(key, true);
   };
   const submit = (event: FormEvent) => {
     event.preventDefault();
@@ -40,8 +40,7 @@ export function NewKeyForm({ prefix, applyLocalChange, onClose }: NewKeyFormProp
   };
   const reload = () => {
     if (writing.conflict) applyLocalChange({ op: "put", ...writing.conflict });
-    if (writing.conflict) onClose(writing.conflict.key);
-    else writing.reset();
+    onClose(writing.conflict?.key);
   };
   const change = (name: "key" | "value") => (text: string) => {
     writing.reset();
@@ -59,11 +58,18 @@ export function NewKeyForm({ prefix, applyLocalChange, onClose }: NewKeyFormProp
         text={texts.key}
         onChange={change("key")}
         hint={`${byteLength(key ?? "")} of ${MAX_KEY_BYTES} bytes`}
+        readOnly={writing.busy}
         autoFocus
       />
-      <TextField label="Initial value" text={texts.value} onChange={change("value")} multiline />
+      <TextField
+        label="Initial value"
+        text={texts.value}
+        onChange={change("value")}
+        readOnly={writing.busy}
+        multiline
+      />
       <EscapesChoice {...choice} />
-      <TtlField text={ttl} onChange={setTtl} />
+      <TtlField text={ttl} onChange={setTtl} readOnly={writing.busy} />
       <ActionMessage action={writing} explained />
       {writing.conflict !== undefined ? (
         <ConflictBox now={writing.conflict} onOverwrite={(version) => void save(version)} onReload={reload} />

@@ -40,7 +40,8 @@ export function ValueForm({ base, latestVersion, actions }: ValueFormProps) {
 
   const save = async (expectedVersion: number) => {
     if (!valid) return;
-    if (await writing.send({ op: "put", key: base.key, value, expectedVersion, ttl_ms })) actions.edit(undefined);
+    if (await writing.send({ op: "put", key: base.key, value, expectedVersion, ttl_ms }))
+      actions.edit(base.key, undefined);
   };
   const submit = (event: FormEvent) => {
     event.preventDefault();
@@ -49,7 +50,7 @@ export function ValueForm({ base, latestVersion, actions }: ValueFormProps) {
   const reload = () => {
     if (writing.conflict) actions.applyLocalChange({ op: "put", ...writing.conflict });
     // A text field cannot hold a binary value, so the form closes.
-    actions.edit(writing.conflict?.value === undefined ? undefined : writing.conflict);
+    actions.edit(base.key, writing.conflict?.value === undefined ? undefined : writing.conflict);
   };
 
   return (
@@ -60,6 +61,7 @@ export function ValueForm({ base, latestVersion, actions }: ValueFormProps) {
         onChange={(text) => setText("value", text)}
         multiline
         rows={Math.min(8, Math.max(2, texts.value.split("\n", 8).length))}
+        readOnly={writing.busy}
         autoFocus
       />
       <EscapesChoice {...choice} />
@@ -67,6 +69,7 @@ export function ValueForm({ base, latestVersion, actions }: ValueFormProps) {
       <TtlField
         text={ttl}
         onChange={setTtl}
+        readOnly={writing.busy}
         hint={gone ? undefined : `empty: keep ${kept || "as it is"}; 0: never expires`}
       />
       {newer && !writing.busy && writing.conflict === undefined && <p className="text-xs text-candidate">{newer}</p>}
@@ -78,7 +81,7 @@ export function ValueForm({ base, latestVersion, actions }: ValueFormProps) {
           <Button type="submit" variant="primary" busy={writing.busy} disabled={!valid || !!writing.forbidden}>
             Save
           </Button>
-          <Button disabled={writing.busy} onClick={() => actions.edit(undefined)}>
+          <Button disabled={writing.busy} onClick={() => actions.edit(base.key, undefined)}>
             Cancel
           </Button>
         </div>
