@@ -17,6 +17,11 @@ export async function readHistory(): Promise<History> {
   return (await request<History>("GET", "/api/cluster/history")).data;
 }
 
+// Returns the assessment if its figures describe the cluster. A node that does not take part in it reports only zeros.
+export function withFigures(health: Health | null): Health | null {
+  return health?.voters ? health : null;
+}
+
 // Whether a majority would remain after another failure, but an injected fault keeps the server from promising that.
 export function faultHidesMargin({ problems, voters, voters_available }: Health): boolean {
   return voters_available > (voters >> 1) + 1 && problems.some(({ kind }) => kind === "fault_injected");

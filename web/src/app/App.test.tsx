@@ -80,6 +80,12 @@ it("shows an injected fault and a button to heal it on every tab", () => {
   expect(screen.getByRole("button", { name: "Heal" })).toBeEnabled();
 });
 
+it("names no fault in the header while the node is lost, because the fault may have expired", () => {
+  const { store } = renderWith(<App />, storeWith({ cluster: cluster(), chaos: isolated("node2") }));
+  act(() => store.dispatch({ type: "stream", status: "reconnecting", at: Date.now() }));
+  expect(screen.queryByRole("link", { name: "node2 is isolated" })).toBeNull();
+});
+
 it("cycles through the system, light and dark themes", () => {
   renderWith(<App />);
   const theme = () => document.documentElement.dataset["theme"];

@@ -1,13 +1,15 @@
 import { ActionMessage } from "@/components/ActionMessage";
 import { Button } from "@/components/Button";
 import { useHeal } from "@/features/chaos/useHeal";
-import { useActiveFaults } from "@/state/hooks";
+import { useActiveFaults, useSelector } from "@/state/hooks";
 
 // Names the injected faults, and heals them. It is visible on every tab, so that the user does not forget them.
 export function FaultsMark() {
   const faults = useActiveFaults();
   const { action, heal } = useHeal();
-  if (faults.length === 0) return null;
+  // Without its node, the page cannot tell whether a fault has ended, and cannot heal it.
+  const lost = useSelector((state) => state.connection.status === "reconnecting");
+  if (lost || faults.length === 0) return null;
   return (
     <div className="flex min-w-0 flex-wrap items-center justify-end gap-x-1.5 text-xs text-down">
       <a href="#/chaos" className="max-w-56 truncate py-1 font-medium hover:underline">

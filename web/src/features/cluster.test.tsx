@@ -2,7 +2,9 @@
 import { screen, within } from "@testing-library/react";
 import { describe, expect, it } from "vitest";
 import type { NodeLog } from "@/api/types";
+import { Assessment } from "@/features/health/Assessment";
 import { HealthStrip } from "@/features/health/HealthStrip";
+import { headingOf } from "@/features/health/wording";
 import { ReplicationLog } from "@/features/log/ReplicationLog";
 import { NodeCards } from "@/features/nodes/NodeCards";
 import { Topology } from "@/features/topology/Topology";
@@ -208,6 +210,21 @@ describe("Topology", () => {
     renderWith(<Topology />, storeWith({ cluster: cluster(), health: health(3, { leader_id: "" }) }));
     expect(screen.getByText(/No leader/)).toBeInTheDocument();
   });
+});
+
+it("shows no figures of the cluster from a node that does not take part in it", () => {
+  const outside = health(3, { leader_id: "", term: 0, voters: 0, voters_available: 0, failures_tolerated: -1 });
+  const store = storeWith({ cluster: cluster(), health: outside });
+  expect.soft(pills(renderWith(<HealthStrip />, store).container)).toMatchObject({ term: "—", voters: "—" });
+  expect
+    .soft(pills(renderWith(<Assessment />, store).container))
+    .toMatchObject({ leader: "—", voters: "—", margin: "—" });
+  renderWith(<Topology />, store);
+  expect(screen.queryByText(/No leader/)).toBeNull();
+});
+
+it("keeps the spelling of a removed node's id in the title of its problem", () => {
+  expect(headingOf(problem("removed", "node4"), health())).toBe("node4 is ill");
 });
 
 describe("ReplicationLog", () => {

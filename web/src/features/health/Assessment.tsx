@@ -1,5 +1,5 @@
 import type { ReactNode } from "react";
-import { faultHidesMargin, type Health } from "@/api/health";
+import { faultHidesMargin, withFigures, type Health } from "@/api/health";
 import { classNames } from "@/components/classNames";
 import { HEALTH_STYLES } from "@/components/healthStyles";
 import { formatTime } from "@/components/time";
@@ -17,7 +17,8 @@ export function Assessment() {
   const latest = useSelector((state) => state.clusterState.health);
   const shortName = useShortName(20);
   const { word, glyph, text, box } = HEALTH_STYLES[useSelector(shownHealth)];
-  const voters = health && countVoters(health);
+  const figures = withFigures(health);
+  const voters = figures && countVoters(figures);
   return (
     <section aria-label="Cluster health" className="grid gap-2 xl:grid-cols-2">
       <div className={classNames("rounded-lg border border-l-8 px-4 py-2.5", box)}>
@@ -41,19 +42,19 @@ export function Assessment() {
         </p>
       </div>
       <dl className="grid grid-cols-2 gap-2 sm:grid-cols-4">
-        <Stat name="voters" title={`Voters ${voters?.adjective ?? "available"}`} note={health && votersNote(health)}>
-          {health && <span className={votersColor(health)}>{voters?.fraction}</span>}
+        <Stat name="voters" title={`Voters ${voters?.adjective ?? "available"}`} note={figures && votersNote(figures)}>
+          {figures && <span className={votersColor(figures)}>{voters?.fraction}</span>}
         </Stat>
-        <Stat name="margin" title="Can still lose" note={health && marginNote(health)}>
-          {health && <span className={marginColor(health)}>{margin(health)}</span>}
+        <Stat name="margin" title="Can still lose" note={figures && marginNote(figures)}>
+          {figures && <span className={marginColor(figures)}>{margin(figures)}</span>}
         </Stat>
-        <Stat name="leader" title="Leader" note={health && `term ${health.term}`}>
-          {health?.leader_id ? (
-            <span title={health.leader_id} className={health.leader_id.length > 9 ? "block text-sm" : undefined}>
-              {shortName(health.leader_id)}
+        <Stat name="leader" title="Leader" note={figures && `term ${figures.term}`}>
+          {figures?.leader_id ? (
+            <span title={figures.leader_id} className={figures.leader_id.length > 9 ? "block text-sm" : undefined}>
+              {shortName(figures.leader_id)}
             </span>
           ) : (
-            health && <span className="text-down">none</span>
+            figures && <span className="text-down">none</span>
           )}
         </Stat>
         <Stat name="clients" title="Client requests" note={health && "in the last minute"}>

@@ -1,3 +1,4 @@
+import { withFigures } from "@/api/health";
 import { classNames } from "@/components/classNames";
 import { HighlightOnChange } from "@/components/HighlightOnChange";
 import { HEALTH_STYLES } from "@/components/healthStyles";
@@ -10,6 +11,7 @@ import { currentHealth, shownHealth } from "@/state/state";
 // The server's assessment in short, for the tabs other than Overview.
 export function HealthStrip({ className }: { className?: string }) {
   const health = useSelector(currentHealth);
+  const figures = withFigures(health);
   const shortName = useShortName(10);
   const shown = useSelector(shownHealth);
   const { word, glyph, text, box } = HEALTH_STYLES[shown];
@@ -25,11 +27,11 @@ export function HealthStrip({ className }: { className?: string }) {
         <Pill name="leader" value={health?.leader_id} className={plain}>
           <span title={health?.leader_id}>{health?.leader_id ? shortName(health.leader_id) : "—"}</span>
         </Pill>
-        <Pill name="term" value={health?.term} className={plain}>
-          {health?.term ?? "—"}
+        <Pill name="term" value={figures?.term} className={plain}>
+          {figures?.term ?? "—"}
         </Pill>
         <Pill name="voters" value={undefined} className={plain}>
-          {health ? countVoters(health).fraction : "—"}
+          {figures ? countVoters(figures).fraction : "—"}
         </Pill>
       </dl>
       {/* Has room for a long text, so that the panels below stay in place. */}

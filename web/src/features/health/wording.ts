@@ -1,8 +1,9 @@
 import type { Health, Problem } from "@/api/health";
 
 // Returns the problem's title with a capital first letter, unless the title begins with a node's id.
-export function headingOf({ title }: Problem, { nodes }: Health): string {
-  return nodes.some(({ id }) => title.startsWith(`${id} `)) ? title : title.charAt(0).toUpperCase() + title.slice(1);
+export function headingOf({ title, node }: Problem, { nodes }: Health): string {
+  const ids = [node, ...nodes.map(({ id }) => id)];
+  return ids.some((id) => title.startsWith(`${id} `)) ? title : title.charAt(0).toUpperCase() + title.slice(1);
 }
 
 // Returns the problems to show. The header names injected faults, so they are listed only if nothing else is wrong.

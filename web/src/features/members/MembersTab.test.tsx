@@ -51,13 +51,13 @@ describe("a member's row", () => {
     expect(row("node3").getByRole("meter")).toHaveAttribute("aria-valuenow", "0");
   });
 
-  it("shows no replication progress without a leader", () => {
+  it("shows no replication progress without a report from the leader", () => {
     const { store } = show();
     const withoutMatchIndex = members(THREE);
     for (const member of withoutMatchIndex.members) delete member.match_index;
     send(store, { type: "members", timestamp: 2, data: withoutMatchIndex });
     expect(row("node2").queryByRole("meter")).toBeNull();
-    expect(row("node2").getByText(/unknown without a leader/)).toBeInTheDocument();
+    expect(row("node2").getByText(/unknown without a report from the leader/)).toBeInTheDocument();
   });
 
   it("shows what happens to a learner next, and an error", () => {

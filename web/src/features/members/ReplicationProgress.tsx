@@ -15,7 +15,7 @@ const ENTRIES_IN_BAR = 1000;
 export function ReplicationProgress({ member, last_index }: { member: Member; last_index: number }) {
   const { match_index, progress } = member;
   if (match_index === undefined || !progress)
-    return <p className="text-xs text-muted">Replication progress is unknown without a leader.</p>;
+    return <p className="text-xs text-muted">Replication progress is unknown without a report from the leader.</p>;
   const behind = Math.max(0, last_index - match_index);
   const percent = Math.floor(100 * logFraction(match_index, last_index, ENTRIES_IN_BAR));
   return (

@@ -1,4 +1,5 @@
 import { useMemo } from "react";
+import { withFigures } from "@/api/health";
 import { classNames } from "@/components/classNames";
 import { Panel } from "@/components/Panel";
 import { shortNames } from "@/components/shorten";
@@ -95,7 +96,7 @@ export function Topology({ fill = false }: { fill?: boolean }) {
             A single node is its own majority. Add nodes on the Members tab to see replication.
           </p>
         )}
-        {health?.leader_id === "" && (
+        {withFigures(health)?.leader_id === "" && (
           <p className="absolute top-0 left-3 rounded bg-degraded-tint px-2 py-0.5 text-xs font-semibold text-candidate">
             ▲ No leader
           </p>
