@@ -228,6 +228,11 @@ it("keeps the spelling of a removed node's id in the title of its problem", () =
 });
 
 describe("ReplicationLog", () => {
+  it("says that a committed write may have had no effect", () => {
+    renderWith(<ReplicationLog />, storeWith({ log: { nodes: [nodeLog("node1", [entry(1)])] } }));
+    expect(screen.getByText(/may have had no effect/)).toBeInTheDocument();
+  });
+
   it("has a row per index and a cell per node", () => {
     const log = {
       nodes: [nodeLog("node1", [entry(1), entry(2, { committed: false })], 1), nodeLog("node2", [entry(1)], 1)],

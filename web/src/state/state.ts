@@ -40,7 +40,7 @@ export function reduce(state: State, action: Action): State {
     connection: reduceConnection(state.connection, action),
     clusterState,
     history: reduceHistory(state.history, action),
-    timeline: reduceTimeline(state.timeline, action, state.connection),
+    timeline: reduceTimeline(state.timeline, action, state.connection, state.clusterState.health),
     lanes: reduceLanes(state.lanes, action, clusterState.chaos),
     runs: "scenario" in action ? reduceRuns(state.runs, action) : state.runs,
     preferences: action.type === "preferences" ? { ...state.preferences, ...action.change } : state.preferences,

@@ -23,7 +23,12 @@ export interface Timeline {
 export const emptyTimeline: Timeline = { events: [], problems: [], nextId: 1 };
 export const TIMELINE_LIMIT = 300;
 
-export function reduceTimeline(timeline: Timeline, action: Action, before: Connection): Timeline {
+export function reduceTimeline(
+  timeline: Timeline,
+  action: Action,
+  before: Connection,
+  previous: Health | null,
+): Timeline {
   switch (action.type) {
     case "note":
       return addEvent(timeline, {
@@ -35,15 +40,25 @@ export function reduceTimeline(timeline: Timeline, action: Action, before: Conne
     case "stream":
       return connectionChanged(timeline, action, before);
     case "frame":
-      return action.frame.type === "health" ? healthChanged(timeline, action.frame.data) : timeline;
+      return action.frame.type === "health" ? healthChanged(timeline, action.frame.data, previous) : timeline;
     default:
       return timeline;
   }
 }
 
-function healthChanged(timeline: Timeline, { problems: current, timestamp }: Health): Timeline {
+function healthChanged(
+  timeline: Timeline,
+  { problems: current, timestamp }: Health,
+  previous: Health | null,
+): Timeline {
   const isSame = (a: SeenProblem, b: Problem) => !a.endedAt && a.kind === b.kind && a.node === b.node;
-  const began = current.filter((problem) => !timeline.problems.some((seen) => isSame(seen, problem)));
+  // A node that has just joined or started answers HTTP requests a moment before the leader reaches it. It has not lost
+  // contact. If its silence lasts, the server's history records that.
+  const isArriving = ({ kind, node }: Problem) =>
+    kind === "not_acknowledging" && previous?.nodes.every(({ id, acknowledging }) => id !== node || !acknowledging);
+  const began = current.filter(
+    (problem) => !isArriving(problem) && !timeline.problems.some((seen) => isSame(seen, problem)),
+  );
   const hasEnded = (seen: SeenProblem) => !seen.endedAt && !current.some((problem) => isSame(seen, problem));
   if (began.length === 0 && !timeline.problems.some(hasEnded)) return timeline;
   const earlier = timeline.problems.map((seen) => (hasEnded(seen) ? { ...seen, endedAt: timestamp } : seen));

@@ -73,6 +73,11 @@ export function ReplicationLog() {
           </table>
         </div>
       )}
+      {rows.length > 0 && (
+        <p className="shrink-0 px-3 pb-1 text-2xs text-muted">
+          Conditions are not shown: a write may have had no effect.
+        </p>
+      )}
     </Panel>
   );
 }

@@ -1,7 +1,7 @@
 import { act, fireEvent, screen } from "@testing-library/react";
 import { expect, it } from "vitest";
 import { Timeline } from "@/features/timeline/Timeline";
-import { history, historyEvent, renderWith, send, silentNode3, storeWith } from "@/test/fixtures";
+import { health, history, historyEvent, renderWith, send, silentNode3, storeWith } from "@/test/fixtures";
 
 function someEvents() {
   const store = storeWith();
@@ -89,4 +89,16 @@ it("claims that nothing has happened only if the server says so", () => {
   act(() => store.dispatch({ type: "history_failed", error: "HTTP 502", refused: false }));
   expect(screen.queryByText("No events.")).toBeNull();
   expect(screen.getByText("Events may be missing: HTTP 502.")).toBeInTheDocument();
+});
+
+it.each([
+  ["was no member", health(2), []],
+  ["had not started", health(3, {}, { node3: { reachable: false, acknowledging: false } }), []],
+  ["was acknowledging", health(), ["problem_ended", "problem_began"]],
+])("reports a brief silence only of a node that has lost contact: it %s", (_, before, expected) => {
+  const { store } = renderWith(<Timeline />);
+  [before, silentNode3(), silentNode3(), health()].forEach((data, i) =>
+    send(store, { type: "health", timestamp: 0, data: { ...data, timestamp: 1_000 + i } }),
+  );
+  expect(kinds()).toEqual(expected);
 });

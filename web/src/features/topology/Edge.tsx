@@ -13,6 +13,7 @@ export const EDGE_STYLES: Record<EdgeView["kind"], { color: string; width: numbe
   lossy: { color: "text-candidate", width: 2, dash: "9 3" },
   delayed: { color: "text-delayed", width: 2, dash: "2 3" },
   replication: { color: "text-leader", width: 2 },
+  unknown: { color: "text-muted", width: 1, dash: "2 4" },
   follower: { color: "text-idle", width: 1 },
   down: { color: "text-line", width: 1, dash: "2 4" },
 };

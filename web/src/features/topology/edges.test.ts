@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { edgesOf } from "@/features/topology/edges";
 import { nodeViews } from "@/state/nodes";
-import { cluster, down, health, isolated, rulesOn, silentNode3 } from "@/test/fixtures";
+import { cluster, down, health, isolated, problem, rulesOn, silentNode3 } from "@/test/fixtures";
 import type { ChaosState, Cluster } from "@/api/types";
 
 const kinds = (clusterState: Cluster, chaos: ChaosState | null, assessment = health()) =>
@@ -72,5 +72,15 @@ it("shows a link's fault rather than a snapshot transfer", () => {
   expect(edgesOf(nodeViews(clusterState, chaos, null, health()), chaos, "node1")[0]).toMatchObject({
     kind: "lossy",
     label: "30%",
+  });
+});
+
+it("claims no missing acknowledgements of a node that the page's node cannot check", () => {
+  const unchecked = { node1: { reachable: false }, node3: { reachable: false, acknowledging: false } };
+  const problems = [problem("no_report", "node1"), problem("no_report", "node3")];
+  const nodes = { ...cluster(3, { node1: down("node1"), node3: down("node3") }), leader_id: "node1" };
+  expect(kinds(nodes, null, health(3, { problems }, unchecked))).toMatchObject({
+    "node1/node2": "replication",
+    "node1/node3": "unknown",
   });
 });

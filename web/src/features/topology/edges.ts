@@ -6,9 +6,10 @@ export interface EdgeView {
   a: string;
   b: string;
   // Selects the line style. A link between the leader and another node is "replication" only if that node
-  // acknowledges the leader's appends, and "silent" otherwise. An injected fault takes precedence over both.
-  kind: "down" | "partitioned" | "lossy" | "delayed" | "replication" | "silent" | "follower";
-  // The text on the line: an injected fault, "no acks", or the progress of a snapshot transfer. Empty otherwise.
+  // acknowledges the leader's appends, "unknown" if the page's node cannot check that, and "silent" otherwise. An
+  // injected fault takes precedence over all three.
+  kind: "down" | "partitioned" | "lossy" | "delayed" | "replication" | "silent" | "unknown" | "follower";
+  // The text on the line: an injected fault, "no acks", "unknown", or the progress of a snapshot transfer, if any.
   label: string;
   // Set if the label applies to one direction only.
   direction?: { from: string; to: string };
@@ -50,6 +51,8 @@ function edgeOf(
       : { ...ends, kind: "follower", label: "", title: "no replication" };
   }
   if (!follower.health.acknowledging) {
+    const unchecked = follower.problems.find((problem) => problem.kind === "no_report");
+    if (unchecked) return { ...ends, kind: "unknown", label: "unknown", title: unchecked.title };
     return { ...ends, kind: "silent", label: "no acks", title: `${follower.node.id} does not acknowledge appends` };
   }
   const sending = snapshotBetween(a.node, b.node);
