@@ -9,7 +9,7 @@ export function FaultsMark() {
   const { action, heal } = useHeal();
   // Without its node, the page cannot tell whether a fault has ended, and cannot heal it.
   const lost = useSelector((state) => state.connection.status === "reconnecting");
-  if (lost || faults.length === 0) return null;
+  if (lost || faults.length === 0) return <ActionMessage action={action} explained />;
   return (
     <div className="flex min-w-0 flex-wrap items-center justify-end gap-x-1.5 text-xs text-down">
       <a href="#/chaos" className="max-w-56 truncate py-1 font-medium hover:underline">

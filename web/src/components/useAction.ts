@@ -2,7 +2,8 @@
 import { useState } from "react";
 import { reportFailure, type Report } from "@/api/outcome";
 import type { LocalKind } from "@/state/actions";
-import { useDispatch, useSelector } from "@/state/hooks";
+import type { ClusterState } from "@/state/clusterState";
+import { useSelector, useStore } from "@/state/hooks";
 import { usePermissionError, type Role } from "@/state/session";
 import { situationOf } from "@/state/state";
 
@@ -14,36 +15,51 @@ export interface UserAction {
   busy: boolean;
   // Why the node would refuse the action. The control must then be disabled.
   forbidden: string | undefined;
-  // The outcome of the latest attempt, until the state that it describes changes.
+  // The outcome of the latest attempt.
   report: Report | undefined;
   // Runs `work`, and resolves to true if it is done. `work` may return a text that confirms this. All reports also go
   // to the timeline, under `title`, where their time keeps them true.
-  run(title: string, work: () => Promise<string | void>): Promise<boolean>;
+  run(title: string, work: () => Promise<string | void>, goal?: Goal): Promise<boolean>;
   clear(): void;
 }
 
-// A report ends when the cluster's situation or `subject` changes. `subject` is any other state that it describes.
-export function useAction(kind: keyof typeof ROLES, subject: unknown = null): UserAction {
-  const dispatch = useDispatch();
+// Tells whether the state that an action asks for is in force.
+type Goal = (state: ClusterState) => boolean;
+
+interface Subjects {
+  // What the user has entered. Every report ends when it changes.
+  input?: unknown;
+  // What a confirmation describes, besides the cluster's situation.
+  result?: unknown;
+}
+
+// A confirmation ends when the state that it describes changes. Any other report stays until the user dismisses it or
+// its goal is reached, because no message means that the action is done.
+export function useAction(kind: keyof typeof ROLES, { input, result }: Subjects = {}): UserAction {
+  const store = useStore();
   const forbidden = usePermissionError(ROLES[kind]);
-  const now = useSelector(situationOf) + JSON.stringify(subject);
+  const situation = useSelector(situationOf);
   const [busy, setBusy] = useState(false);
   // `about` is the state in which the report was first shown.
-  const [shown, setShown] = useState<{ report: Report; about?: string }>();
-  // The page shows the faults, members and timings that are in force, but nothing reveals who has changed a key.
-  const lasting = kind === "kv" && shown?.report.outcome === "unknown";
-  if (shown && shown.about !== now && !lasting) setShown(shown.about ? undefined : { ...shown, about: now });
+  const [shown, setShown] = useState<{ report: Report; goal: Goal | undefined; about?: string }>();
+  const now = JSON.stringify(shown?.report.outcome === "done" ? [input, result, situation] : [input]);
+  const reached = useSelector((state) => shown?.goal?.(state.clusterState) ?? false);
+  if (reached) setShown(undefined);
+  else if (shown && shown.about !== now) setShown(shown.about ? undefined : { ...shown, about: now });
 
-  const run = async (title: string, work: () => Promise<string | void>) => {
+  const run = async (title: string, work: () => Promise<string | void>, goal?: Goal) => {
+    // A goal that was reached before the attempt says nothing about the attempt.
+    const reachedBefore = goal?.(store.get().clusterState);
     setBusy(true);
     setShown(undefined);
     const report = await work().then((text): Report => ({ outcome: "done", text: text ?? "" }), reportFailure);
+    const done = report.outcome === "done";
     setBusy(false);
     if (report.text) {
-      setShown({ report });
-      dispatch({ type: "note", kind, at: Date.now(), title, detail: report.text });
+      setShown({ report, goal: done || reachedBefore ? undefined : goal });
+      store.dispatch({ type: "note", kind, at: Date.now(), title, detail: report.text });
     }
-    return report.outcome === "done";
+    return done;
   };
 
   return { busy, forbidden, report: shown?.report, run, clear: () => setShown(undefined) };

@@ -1,18 +1,21 @@
 // Tests the tabs with controls.
 import { act, fireEvent, screen, waitFor, within } from "@testing-library/react";
 import { beforeEach, describe, expect, it, vi } from "vitest";
+import { FaultsMark } from "@/app/FaultsMark";
 import { ChaosTab } from "@/features/chaos/ChaosTab";
 import { KvTab } from "@/features/kv/KvTab";
 import { ScenariosTab } from "@/features/scenarios/ScenariosTab";
 import { SettingsTab } from "@/features/settings/SettingsTab";
 import { SessionContext } from "@/state/session";
 import {
+  asksBeforeLeaving,
   cluster,
   down,
   health,
   isolated,
   members,
   renderWith,
+  rulesOn,
   send,
   session,
   status,
@@ -207,6 +210,8 @@ describe("ChaosTab", () => {
     const { store } = show("isolate");
     press("Isolate");
     expect(await screen.findByRole("alert")).toHaveTextContent("Outcome unknown");
+    send(store, { type: "chaos", timestamp: 2, data: isolated("node3") });
+    expect(screen.getByRole("alert")).toBeInTheDocument();
     send(store, { type: "chaos", timestamp: 2, data: isolated("node1") });
     expect(screen.queryByRole("alert")).toBeNull();
   });
@@ -224,7 +229,18 @@ describe("ChaosTab", () => {
     press("Heal all");
     expect(await screen.findByRole("alert")).toHaveTextContent("no confirmation from node3 (rejected)");
     send(store, status(cluster()));
+    expect(screen.getByRole("alert")).toBeInTheDocument();
+    send(store, { type: "chaos", timestamp: 2, data: rulesOn("node1", []) });
     expect(screen.queryByRole("alert")).toBeNull();
+  });
+
+  it("keeps the header's message about Heal while a node may still have a fault", async () => {
+    answers["POST /api/cluster/chaos/heal"] = { body: { healed: { node1: "ok", node3: "no answer" } } };
+    const { store } = renderWith(<FaultsMark />, storeWith({ cluster: cluster(), chaos: isolated("node2") }));
+    press("Heal");
+    await screen.findByRole("alert");
+    send(store, { type: "chaos", timestamp: 2, data: { peers: [{ node: "node3", rules: [], error: "no answer" }] } });
+    expect(screen.getByRole("alert")).toHaveTextContent("no confirmation from node3");
   });
 });
 
@@ -261,6 +277,16 @@ describe("KvTab", () => {
     fireEvent.click(screen.getByLabelText(/^Stale/));
     press("GET");
     expect(await screen.findByText("old")).toBeInTheDocument();
+  });
+
+  it("lets the browser ask before it discards a value that was not written", async () => {
+    answers["PUT /keys/hello"] = {};
+    renderWith(<KvTab selected="put" onSelect={vi.fn()} active />);
+    expect(asksBeforeLeaving()).toBe(false);
+    type("Value", "mine");
+    expect(asksBeforeLeaving()).toBe(true);
+    press("PUT");
+    await waitFor(() => expect(asksBeforeLeaving()).toBe(false));
   });
 
   it("puts a key with a time to live", async () => {
@@ -370,6 +396,31 @@ describe("SettingsTab", () => {
     await screen.findByText("node2");
     press("Apply to all nodes");
     expect(await screen.findByRole("alert")).toHaveTextContent(`Outcome unknown: ${reason}`);
+  });
+
+  it("reports unconfirmed timings until every node has them", async () => {
+    const changed = (node: string) => ({ ...row(node), heartbeat_ms: 41 });
+    answers["POST /api/cluster/config"] = { status: 504 };
+    const { store } = show();
+    await screen.findByText("node2");
+    type("Heartbeat", "41");
+    answers["GET /api/cluster/config"] = { body: { nodes: [changed("node1"), row("node2")] } };
+    press("Apply to all nodes");
+    await screen.findByText("41 ms");
+    act(() => store.dispatch({ type: "stream", status: "reconnecting", at: 2 }));
+    expect(screen.getByRole("alert")).toHaveTextContent("Outcome unknown");
+    answers["GET /api/cluster/config"] = { body: { nodes: [changed("node1"), changed("node2")] } };
+    act(() => store.dispatch({ type: "stream", status: "open", at: 3 }));
+    await waitFor(() => expect(screen.queryByRole("alert")).toBeNull());
+  });
+
+  it("lets the browser ask before it discards timings that are not in force", async () => {
+    show();
+    await screen.findByText("node2");
+    type("Heartbeat", "41");
+    expect(asksBeforeLeaving()).toBe(true);
+    type("Heartbeat", "40");
+    expect(asksBeforeLeaving()).toBe(false);
   });
 
   it("saves the auto-heal delay as soon as it is valid, but not the beginning of an invalid one", async () => {

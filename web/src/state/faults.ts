@@ -1,7 +1,8 @@
 // Combines the rules on all nodes into the faults that somebody has injected. An isolation, for example, consists of
 // two rules on every node.
+import type { Fault } from "@/api/chaos";
 import type { ChaosState, Rule } from "@/api/types";
-import { installedRules } from "@/state/links";
+import { installedRules, isCut, isPartitioned } from "@/state/links";
 
 export interface ActiveFault {
   action: Rule["action"];
@@ -23,6 +24,16 @@ export function activeFaults(chaos: ChaosState | null): ActiveFault[] {
     faults.set(text, { action: rule.action, text, expiresAt });
   }
   return [...faults.values()];
+}
+
+// Whether the rules on the nodes include a fault of this kind at this place.
+export function isInjected(chaos: ChaosState | null, fault: Fault, nodes: readonly string[]): boolean {
+  if (fault.kind === "isolate") return isPartitioned(chaos, fault.node, nodes);
+  if (fault.kind === "partition") return isCut(chaos, fault.a, fault.b);
+  return installedRules(chaos).some(
+    ({ action, from_node, to_node, installedOn }) =>
+      action === fault.kind && (from_node ?? to_node ?? installedOn) === fault.node,
+  );
 }
 
 function describe(rule: Rule, owner: string, bothWays: boolean): string {

@@ -168,3 +168,5 @@ export function renderWith(element: ReactElement, store: AppStore = storeWith(),
   );
   return { store, ...view };
 }
+
+export const asksBeforeLeaving = (): boolean => !dispatchEvent(new Event("beforeunload", { cancelable: true }));

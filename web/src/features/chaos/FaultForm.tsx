@@ -17,6 +17,7 @@ import {
 } from "@/features/chaos/draft";
 import { LossSlider } from "@/features/chaos/LossSlider";
 import { describeConsequence, describeFault } from "@/scenarios/describeFault";
+import { isInjected } from "@/state/faults";
 import { useSelector } from "@/state/hooks";
 import { currentHealth, mustConfirmFaults } from "@/state/state";
 
@@ -39,7 +40,7 @@ export function FaultForm({ kind, nodes, leader }: FaultFormProps) {
   const servedBy = useSelector((state) => state.connection.servedBy);
   const [unconfirmed, setUnconfirmed] = useState<Fault>();
   const [draft, setDraft] = useState<Draft>(initialDraft);
-  const action = useAction("chaos", [kind, draft]);
+  const action = useAction("chaos", { input: [kind, draft] });
   const change = (part: Partial<Draft>) => setDraft((before) => ({ ...before, ...part }));
   const chosen = withoutRemovedNodes(draft, nodes);
   // The node that serves this page is the last choice, because a fault there also hits the page's own requests.
@@ -51,7 +52,11 @@ export function FaultForm({ kind, nodes, leader }: FaultFormProps) {
 
   // The list of active faults confirms the fault, and names the nodes that do not respond.
   const inject = (confirmed: Fault) =>
-    action.run(describeFault(confirmed), async () => void (await injectFault(confirmed, forMs)));
+    action.run(
+      describeFault(confirmed),
+      async () => void (await injectFault(confirmed, forMs)),
+      ({ chaos }) => isInjected(chaos, confirmed, nodes),
+    );
 
   const submit = (event: FormEvent) => {
     event.preventDefault();

@@ -4,7 +4,7 @@ import type { Session } from "@/api/session";
 import { KeysPanel } from "@/features/kv/KeysPanel";
 import { SessionContext } from "@/state/session";
 import { FakeKeys } from "@/test/fakeKeys";
-import { renderWith, session } from "@/test/fixtures";
+import { asksBeforeLeaving, renderWith, session } from "@/test/fixtures";
 
 let server: FakeKeys;
 beforeEach(() => void (server = new FakeKeys({ "a/1": "one", "a/2": "2", b: "" })));
@@ -284,4 +284,29 @@ it("disables changes that the session does not permit, and says why", async () =
   expect(screen.getByRole("button", { name: "New key…" })).toHaveAccessibleDescription(
     "This requires the role write, which the token “eve” lacks.",
   );
+});
+
+it("is not live while the page has lost its node, unless the node only refuses the event stream", async () => {
+  const { store } = await show();
+  act(() => store.dispatch({ type: "stream", status: "reconnecting", at: 1 }));
+  expect(screen.getByRole("status")).toHaveTextContent("Connection lost");
+  act(() => store.dispatch({ type: "history_failed", error: "forbidden", refused: true }));
+  expect(screen.getByRole("status")).toHaveTextContent("Live");
+});
+
+it.each([
+  ["New key…", "New key"],
+  ["New key…", "Initial value"],
+  ["New key…", /Time to live/],
+  ["Edit", /New value/],
+  ["Edit", /Time to live/],
+])("lets the browser ask before it discards a draft: %s, %s", async (button, label) => {
+  await show();
+  open("a/1");
+  press(button);
+  expect(asksBeforeLeaving()).toBe(false);
+  type(label, "5");
+  expect(asksBeforeLeaving()).toBe(true);
+  press("Cancel");
+  expect(asksBeforeLeaving()).toBe(false);
 });

@@ -1,6 +1,8 @@
 import { classNames } from "@/components/classNames";
 import type { WatchedKeys } from "@/features/kv/keyWatcher";
 import { getNextCursor } from "@/features/kv/keyList";
+import { useSelector } from "@/state/hooks";
+import { streamRefusal } from "@/state/state";
 
 const WORDS: Record<WatchedKeys["mode"], { text: string; color: string }> = {
   reading: { text: "Loading…", color: "bg-muted" },
@@ -8,7 +10,11 @@ const WORDS: Record<WatchedKeys["mode"], { text: string; color: string }> = {
   broken: { text: "Connection lost, retrying", color: "bg-down" },
 };
 
-export function KeysStatus({ watchedKeys: { prefix, list, mode, error } }: { watchedKeys: WatchedKeys }) {
+export function KeysStatus({ watchedKeys }: { watchedKeys: WatchedKeys }) {
+  const { prefix, list, error } = watchedKeys;
+  // The event stream notices a frozen node sooner than the watch does.
+  const lost = useSelector((state) => state.connection.status === "reconnecting" && !streamRefusal(state));
+  const mode = lost && watchedKeys.mode === "watching" ? "broken" : watchedKeys.mode;
   const { text, color } = WORDS[mode];
   const { length } = list.rows;
   const count = `${getNextCursor(list) === null ? "" : "The first "}${length || "No"} ${length === 1 ? "key" : "keys"}`;

@@ -3,6 +3,7 @@ import type { KeyChange } from "@/api/watch";
 import { ActionMessage } from "@/components/ActionMessage";
 import { Button } from "@/components/Button";
 import { TextField } from "@/components/TextField";
+import { useLeaveWarning } from "@/components/useLeaveWarning";
 import { ConflictBox } from "@/features/kv/ConflictBox";
 import { EscapesChoice } from "@/features/kv/EscapesChoice";
 import { MAX_KEY_BYTES, validateKey, byteLength } from "@/features/kv/key";
@@ -27,6 +28,7 @@ export function NewKeyForm({ prefix, applyLocalChange, onClose }: NewKeyFormProp
   const value = plain("value");
   const [ttl, setTtl] = useState("");
   const ttl_ms = parseTtl(ttl) ?? 0;
+  useLeaveWarning(() => (key !== "" && key !== prefix) || value !== "" || ttl !== "");
   const wrong = key === undefined || value === undefined;
   const problem = wrong ? "Invalid escape: write \\\\ for a backslash" : validateKey(key);
 

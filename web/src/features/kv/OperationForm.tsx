@@ -2,6 +2,7 @@ import { useState, type FormEvent } from "react";
 import { Button } from "@/components/Button";
 import { SegmentedControl } from "@/components/SegmentedControl";
 import { TextField } from "@/components/TextField";
+import { useLeaveWarning } from "@/components/useLeaveWarning";
 import type { Consistency } from "@/api/keys";
 import { keyLabel } from "@/features/kv/escapes";
 import { validateKey, byteLength, MAX_KEY_BYTES } from "@/features/kv/key";
@@ -24,6 +25,8 @@ export function OperationForm({ kind }: { kind: Operation["kind"] }) {
   const dispatch = useDispatch();
   const [key, setKey] = useState("hello");
   const [value, setValue] = useState("world");
+  const [savedValue, setSavedValue] = useState(value);
+  useLeaveWarning(() => value !== savedValue);
   const [ttl, setTtl] = useState("");
   const ttl_ms = kind === "put" ? parseTtl(ttl) : undefined;
   const [consistency, setConsistency] = useState<Consistency>("linearizable");
@@ -37,6 +40,7 @@ export function OperationForm({ kind }: { kind: Operation["kind"] }) {
     setBusy(true);
     const result = await perform({ kind, key, value, ttl_ms: ttl_ms || undefined, consistency });
     setBusy(false);
+    if (kind === "put" && result.status >= 200 && result.status < 300) setSavedValue(value);
     setResults((before) => [result, ...before].slice(0, MAX_RESULTS));
     if (kind !== "get") dispatch({ type: "write", at: Date.now(), elapsedMs: result.elapsedMs, status: result.status });
     const detail = `${result.status || "no response"}${result.node && ` from ${result.node}`} in ${Math.round(result.elapsedMs)} ms`;

@@ -3,6 +3,7 @@ import type { KeyEntry } from "@/api/keys";
 import { ActionMessage } from "@/components/ActionMessage";
 import { Button } from "@/components/Button";
 import { TextField } from "@/components/TextField";
+import { useLeaveWarning } from "@/components/useLeaveWarning";
 import { ConflictBox } from "@/features/kv/ConflictBox";
 import { EscapesChoice } from "@/features/kv/EscapesChoice";
 import type { RowActions } from "@/features/kv/rowActions";
@@ -26,6 +27,7 @@ export function ValueForm({ base, latestVersion, actions }: ValueFormProps) {
   const value = plain("value");
   const [ttl, setTtl] = useState("");
   const ttl_ms = parseTtl(ttl);
+  useLeaveWarning(() => value !== (base.value ?? "") || ttl !== "");
   const valid = value !== undefined && !Number.isNaN(ttl_ms);
   const { lease, expiresAt } = useLifetime(base.key, latestVersion);
   const gone = latestVersion === 0;

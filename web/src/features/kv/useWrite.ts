@@ -9,7 +9,7 @@ import { keyLabel } from "@/features/kv/escapes";
 import { useDispatch } from "@/state/hooks";
 import { recordWrite } from "@/state/lanes";
 
-export interface Writing extends Pick<UserAction, "busy" | "forbidden" | "report"> {
+export interface Writing extends Omit<UserAction, "run"> {
   // Set if the key did not have the expected version. Contains its entry, or null if it did not exist.
   conflict: KeyEntry | null | undefined;
   // Resolves to true if the write succeeded.
@@ -73,7 +73,7 @@ export function useWrite(onChange: (change: KeyChange) => void): Writing {
   // The list of keys shows a success, and a conflict has its own box.
   const failure = conflict === undefined && action.report?.outcome !== "done" ? action.report : undefined;
   const report = retryReason ? { outcome: "unknown" as const, text: `${retryReason}; retrying…` } : failure;
-  return { busy: action.busy, forbidden: action.forbidden, report, conflict, send, reset };
+  return { busy: action.busy, forbidden: action.forbidden, report, clear: action.clear, conflict, send, reset };
 }
 
 async function getCurrentEntry(key: string): Promise<KeyEntry | null> {

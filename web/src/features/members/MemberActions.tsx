@@ -4,6 +4,7 @@ import type { Member } from "@/api/types";
 import { Button } from "@/components/Button";
 import type { UserAction } from "@/components/useAction";
 import { useShortName } from "@/components/useShortName";
+import { roleOf } from "@/state/members";
 
 interface MemberActionsProps {
   member: Member;
@@ -21,15 +22,27 @@ export function MemberActions({ member, isLeader, change, onReplace }: MemberAct
     setConfirming(false);
     void change.run(`Remove ${id}`, () => removeMember(id));
   };
+  const makeLeader = () =>
+    void change.run(
+      `Make ${id} the leader`,
+      () => transferLeadership(id),
+      ({ cluster }) => cluster?.leader_id === id,
+    );
+  const promote = () =>
+    void change.run(
+      `Promote ${id}`,
+      () => promoteMember(id),
+      ({ members }) => roleOf(members, id) === "voter",
+    );
   return (
     <div className="flex flex-wrap items-center gap-1.5">
       {role === "voter" && !isLeader && (
-        <Button {...common} onClick={() => void change.run(`Make ${id} the leader`, () => transferLeadership(id))}>
+        <Button {...common} onClick={makeLeader}>
           Make leader
         </Button>
       )}
       {role === "learner" && becomes_voter === false && (
-        <Button {...common} onClick={() => void change.run(`Promote ${id}`, () => promoteMember(id))}>
+        <Button {...common} onClick={promote}>
           Promote
         </Button>
       )}

@@ -21,7 +21,7 @@ interface MemberRowProps {
 
 export function MemberRow({ member, status, isLeader, last_index }: MemberRowProps) {
   const [replacing, setReplacing] = useState(false);
-  const change = useAction("members", replacing);
+  const change = useAction("members", { input: replacing });
   const { id, role, grpc, http, version, error } = member;
   return (
     <li

@@ -4,7 +4,7 @@ import type { Session } from "@/api/session";
 import type { Member } from "@/api/types";
 import { MembersTab } from "@/features/members/MembersTab";
 import { SessionContext } from "@/state/session";
-import { cluster, members, renderWith, send, session, storeWith } from "@/test/fixtures";
+import { cluster, members, renderWith, send, session, status, storeWith } from "@/test/fixtures";
 
 const fetch = vi.fn<typeof globalThis.fetch>();
 const answer = (status: number, body: unknown) =>
@@ -110,15 +110,44 @@ describe("the Members tab", () => {
   it.each([
     [412, "Failed: no majority"],
     [504, "Outcome unknown: no majority"],
-  ])("reports status %i until the members change", async (status, text) => {
-    answer(status, { error: "no majority" });
+  ])("reports status %i until it is dismissed", async (code, text) => {
+    answer(code, { error: "no majority" });
     const { store } = show();
     press("node3", "Remove…");
     press("node3", "Remove node3");
     expect(await screen.findByRole("alert")).toHaveTextContent(text);
     send(store, { type: "members", timestamp: 2, data: members(THREE.slice(1)) });
+    expect(screen.getByRole("alert")).toHaveTextContent(text);
+    press("node3", "Dismiss");
     expect(screen.queryByRole("alert")).toBeNull();
     expect(store.get().timeline.events).toMatchObject([{ title: "Remove node3", detail: text }]);
+  });
+
+  it.each([503, 504])("reports status %i of Make leader until that node leads", async (code) => {
+    answer(code, { error: "no answer" });
+    const { store } = show();
+    press("node2", "Make leader");
+    await screen.findByRole("alert");
+    send(store, status(cluster(3, { node2: { reachable: false }, node3: { state: "Leader", term: 4 } })));
+    expect(screen.getByRole("alert")).toHaveTextContent("no answer");
+    send(store, status(cluster(3, { node2: { state: "Leader", term: 5 } })));
+    expect(screen.queryByRole("alert")).toBeNull();
+  });
+
+  it.each([
+    ["node4", 0],
+    ["node3", 1],
+  ])("ends the failure to add %s only if the node was no member before", async (id, alerts) => {
+    answer(409, { error: "refused" });
+    const { store } = show();
+    const form = screen.getByRole("form", { name: "Add a node" });
+    type(form, "Id", id);
+    type(form, "gRPC", "host:1");
+    type(form, "HTTP", "host:2");
+    fireEvent.submit(form);
+    await screen.findByRole("alert");
+    send(store, { type: "members", timestamp: 2, data: members([...THREE, { id: "node4" }]) });
+    expect(screen.queryAllByRole("alert")).toHaveLength(alerts);
   });
 
   it("shows the command for a new node, with TLS and tokens, until the node has joined", () => {

@@ -1,4 +1,4 @@
-import { addMember } from "@/api/members";
+import { addMember, type NewMember } from "@/api/members";
 import type { MemberRole, Members } from "@/api/types";
 import { classNames } from "@/components/classNames";
 import { CutOffNote } from "@/components/CutOffNote";
@@ -17,6 +17,12 @@ export function MembersTab() {
   const list = members?.members ?? [];
   const leader = list.find(({ id }) => id === cluster?.leader_id);
   const outside = servedBy !== "" && list.length > 0 && list.every(({ id }) => id !== servedBy);
+  const add = (node: NewMember) =>
+    change.run(
+      `Add ${node.id}`,
+      () => addMember(node),
+      (now) => !!now.members?.members.some(({ id }) => id === node.id),
+    );
   return (
     <>
       <div className="space-y-3 p-3">
@@ -42,13 +48,7 @@ export function MembersTab() {
             />
           ))}
         </ul>
-        <NewMemberForm
-          title="Add a node"
-          action="Add"
-          replica
-          change={change}
-          onSubmit={(node) => change.run(`Add ${node.id}`, () => addMember(node))}
-        />
+        <NewMemberForm title="Add a node" action="Add" replica change={change} onSubmit={add} />
       </div>
       <Explainer {...EXPLAINERS.members} />
     </>

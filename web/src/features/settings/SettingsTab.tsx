@@ -4,6 +4,7 @@ import { Button } from "@/components/Button";
 import { Explainer } from "@/components/Explainer";
 import { NumberField } from "@/components/NumberField";
 import { classNames } from "@/components/classNames";
+import { useLeaveWarning } from "@/components/useLeaveWarning";
 import { AutoHealField } from "@/features/settings/AutoHealField";
 import { EXPLAINERS, type SettingId } from "@/features/settings/explainers";
 import { NodeTimings } from "@/features/settings/NodeTimings";
@@ -35,6 +36,7 @@ export function SettingsTab({ selected, onSelect, active = true }: SettingsTabPr
   const shown = draft ?? (inForce && draftOf(inForce));
   const timings = shown && parseTimings(shown);
   const valid = typeof timings === "object";
+  useLeaveWarning(() => !!draft && JSON.stringify(draft) !== JSON.stringify(inForce && draftOf(inForce)));
 
   const submit = async (event: FormEvent) => {
     event.preventDefault();

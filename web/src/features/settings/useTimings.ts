@@ -1,4 +1,4 @@
-import { useEffect, useState } from "react";
+import { useEffect, useRef, useState } from "react";
 import { applyConfig, readConfig, type Timings } from "@/api/config";
 import { requireConfirmations } from "@/api/outcome";
 import type { NodeConfig } from "@/api/types";
@@ -12,10 +12,13 @@ const READ_INTERVAL_MS = 2_000;
 export function useTimings(active: boolean) {
   const connected = useSelector((state) => state.connection.status === "open");
   const [nodes, setNodes] = useState<NodeConfig[]>([]);
-  const action = useAction(
-    "settings",
-    nodes.map((row) => [row.node, row.election_timeout_ms, row.heartbeat_ms]),
-  );
+  const action = useAction("settings", {
+    result: nodes.map((row) => [row.node, row.election_timeout_ms, row.heartbeat_ms]),
+  });
+  const latest = useRef(nodes);
+  latest.current = nodes;
+  const allHave = ({ election_timeout_ms, heartbeat_ms }: Timings) =>
+    latest.current.every((row) => row.election_timeout_ms === election_timeout_ms && row.heartbeat_ms === heartbeat_ms);
   const { busy } = action;
 
   useEffect(() => {
@@ -35,13 +38,17 @@ export function useTimings(active: boolean) {
   }, [active, connected, busy]);
 
   const change = (title: string, body: Timings | { reset: true }, verb: string) =>
-    action.run(title, async () => {
-      const rows = await applyConfig(body);
-      // A node that has refused the change still has timings.
-      setNodes(rows.map((row) => (row.error && nodes.find(({ node }) => node === row.node)) || row));
-      requireConfirmations(rows);
-      return `${verb} ${rows.length === 1 ? rows[0]!.node : `all ${rows.length} nodes`}`;
-    });
+    action.run(
+      title,
+      async () => {
+        const rows = await applyConfig(body);
+        // A node that has refused the change still has timings.
+        setNodes(rows.map((row) => (row.error && nodes.find(({ node }) => node === row.node)) || row));
+        requireConfirmations(rows);
+        return `${verb} ${rows.length === 1 ? rows[0]!.node : `all ${rows.length} nodes`}`;
+      },
+      () => !("reset" in body) && allHave(body),
+    );
 
   return {
     nodes,

@@ -1,6 +1,7 @@
 // A draft is what the user has typed into a form of the editor, and has neither applied nor discarded. The page owns
 // the drafts, so they outlive their forms: when the user selects another tab, step or incident, nothing is lost.
-import { useEffect, useState } from "react";
+import { useState } from "react";
+import { useLeaveWarning } from "@/components/useLeaveWarning";
 
 export type DraftStore = Map<string, unknown>;
 
@@ -18,11 +19,7 @@ export type DraftOf = <Values>(form: string, applied: Values) => Draft<Values>;
 // Creates the store of a page. While it holds a draft, the browser asks before it leaves or reloads the page.
 export function useDraftStore(): DraftStore {
   const [store] = useState<DraftStore>(() => new Map());
-  useEffect(() => {
-    const ask = (event: Event) => store.size > 0 && event.preventDefault();
-    addEventListener("beforeunload", ask);
-    return () => removeEventListener("beforeunload", ask);
-  }, [store]);
+  useLeaveWarning(() => store.size > 0);
   return store;
 }
 
