@@ -18,7 +18,7 @@ type RunProps = Omit<VerdictsProps, "titles"> & { run: RunName };
 const NUMBERS: [field: string, words: string, format: (value: number) => string][] = [
   ["acknowledged", "Writes acknowledged", String],
   ["lost", "Acknowledged writes lost", String],
-  ["without_write_ms", "Time without a successful write", formatTime],
+  ["without_write_ms", "Longest wait for a write", formatTime],
 ];
 
 function Violation({ verdict, story, run, onStep, onEvidence }: RunProps & { verdict: Verdict }) {

@@ -87,6 +87,7 @@ it("the page says that it simulates, what is off in both runs, and what its word
   expect(screen.getByText("a step in which something goes wrong")).toBeInTheDocument();
   const verdicts = await region("Verdicts");
   expect(verdicts.getByText(/^Violated: the guarantee that /)).toBeVisible();
+  expect(verdicts.getAllByText("Longest wait for a write")).toHaveLength(2);
   expect(verdicts.getByText(story.off!.verdicts[0]!.finding!)).not.toBeVisible();
 });
 
