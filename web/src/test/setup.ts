@@ -15,6 +15,12 @@ class FixedResizeObserver implements ResizeObserver {
 }
 globalThis.ResizeObserver = FixedResizeObserver;
 
+// In jsdom, nothing ever leaves the window.
+globalThis.IntersectionObserver = class {
+  observe(): void {}
+  disconnect(): void {}
+} as unknown as typeof IntersectionObserver;
+
 afterEach(() => {
   cleanup();
   localStorage.clear();

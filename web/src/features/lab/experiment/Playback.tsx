@@ -1,5 +1,5 @@
 // Plays the runs of an experiment, beside the switch that chooses between them.
-import { useState } from "react";
+import { useRef, useState } from "react";
 import type { Protection, RunName } from "@/api/lab";
 import type { Story } from "@/api/story";
 import { Player } from "@/features/lab/player/Player";
@@ -20,17 +20,22 @@ export function Playback({ story, protections, autoplay, differs }: PlaybackProp
   const [chosen, setRun] = useState<RunName>();
   const run = chosen ?? "off";
   const compared = protections.filter(({ name }) => story.document.compare.includes(name));
+  const player = useRef<HTMLDivElement>(null);
+  const replay = (next: RunName) => {
+    setRun(next);
+    player.current!.scrollIntoView({ block: "nearest" });
+  };
   return (
     <section
       aria-label="Simulation"
       className="grid grid-cols-1 gap-x-8 gap-y-3 @3xl:grid-cols-[minmax(0,1fr)_19rem] @3xl:grid-rows-[auto_1fr]"
     >
       {story.off && (
-        <RunSwitch run={run} onChange={setRun}>
+        <RunSwitch run={run} onChange={replay}>
           Replay with <b>{listProtections(story.document.compare, protections)}</b>
         </RunSwitch>
       )}
-      <div className="@3xl:order-first @3xl:row-span-2">
+      <div ref={player} className="@3xl:order-first @3xl:row-span-2">
         <Player
           story={story}
           run={run}

@@ -91,6 +91,39 @@ it("the page says that it simulates, what is off in both runs, and what its word
   expect(verdicts.getByText(story.off!.verdicts[0]!.finding!)).not.toBeVisible();
 });
 
+it("the player waits while most of its picture is out of view, unless the user presses Play", async () => {
+  let report: (entries: object[]) => void;
+  vi.stubGlobal(
+    "IntersectionObserver",
+    class {
+      constructor(callback: typeof report) {
+        report = callback;
+      }
+      observe() {}
+      disconnect() {}
+    },
+  );
+  vi.stubGlobal("requestAnimationFrame", () => 0);
+  open("/lab/lost");
+  await screen.findByLabelText("Pause");
+  await act(async () => undefined);
+  const stateAt = (intersectionRatio: number) => {
+    act(() => report?.([{ intersectionRatio }]));
+    return document.querySelector<HTMLElement>("[data-player]")!.dataset["player"];
+  };
+  expect([0.2, 0.9, 0].map(stateAt)).toEqual(["paused", "playing", "paused"]);
+  fireEvent.click(screen.getByLabelText("Play"));
+  expect(stateAt(0.2)).toBe("playing");
+});
+
+it.each(["Play", "Previous step", "Next step", /^Replay with/])("%s brings the picture into view", async (name) => {
+  open("/lab/lost");
+  fireEvent.click(await screen.findByLabelText("Pause"));
+  const scroll = vi.spyOn(Element.prototype, "scrollIntoView");
+  fireEvent.click(screen.getByLabelText(name));
+  expect(scroll.mock.contexts[0]).toContainElement(document.querySelector<HTMLElement>("[data-picture]"));
+});
+
 it("a running simulation shows its progress, can be stopped, and can run again", async () => {
   runDocument.mockReturnValueOnce(new Promise(() => undefined));
   open("/lab/lost");

@@ -1,5 +1,5 @@
 // Plays one run of a story, or some of its steps. The picture leaves out whatever the run's trace does not report.
-import { useEffect, useMemo } from "react";
+import { useEffect, useMemo, useRef } from "react";
 import type { Protection, RunName } from "@/api/lab";
 import type { Run, Step, Story } from "@/api/story";
 import { classNames } from "@/components/classNames";
@@ -11,6 +11,7 @@ import { Film } from "@/features/lab/player/film";
 import { Picture, type PictureProps } from "@/features/lab/player/Picture";
 import { sceneOf, type Scene } from "@/features/lab/player/scene";
 import { useClock } from "@/features/lab/player/useClock";
+import { useInView } from "@/features/lab/player/useInView";
 import { concludingStep, decidingStep } from "@/features/lab/story/rows";
 import { StepText } from "@/features/lab/story/StepText";
 
@@ -66,7 +67,10 @@ function RunPlayer({ story, played, caption = ({ text }) => text, asks, ...props
   const [begin, end] = [film.beginOf(from) + 1, film.stops[to]!];
   const run = played === story.off ? "off" : "on";
   const rest = film.stops[props.to ?? concludingStep(story, run) ?? to]!;
-  const { time, playing, setPlaying, seek } = useClock(film, [begin, rest, end], props.autoplay ?? false);
+  const box = useRef<HTMLDivElement>(null);
+  const inView = useInView(box);
+  const showPicture = () => box.current!.scrollIntoView({ block: "nearest" });
+  const { time, playing, setPlaying, seek } = useClock(film, [begin, rest, end], props.autoplay ?? false, inView);
   const [index, { count, t }] = [film.stepAt(time), film.clockAt(time)];
   const [ended, rests] = [time >= end, !playing && time === film.stops[index]];
   const scene = useMemo(() => {
@@ -104,7 +108,7 @@ function RunPlayer({ story, played, caption = ({ text }) => text, asks, ...props
   // An invisible copy of the longest caption reserves the room for all others.
   const [longest] = caption ? steps.map(caption).sort((a, b) => b.length - a.length) : [];
   return (
-    <div data-player={playing ? "playing" : "paused"} className="flex min-h-0 flex-col gap-2 low:gap-1">
+    <div ref={box} data-player={playing ? "playing" : "paused"} className="flex min-h-0 flex-col gap-2 low:gap-1">
       <Badges
         off={trace.experiment.off}
         compare={story.document.compare}
@@ -122,10 +126,14 @@ function RunPlayer({ story, played, caption = ({ text }) => text, asks, ...props
           unit="step"
           playing={playing}
           ended={ended}
-          onPlay={setPlaying}
-          onStep={(direction) =>
-            seek(film.stops[direction < 0 ? index - 1 : rests ? index + 1 : index] ?? direction * end)
-          }
+          onPlay={(plays) => {
+            setPlaying(plays);
+            if (plays) showPicture();
+          }}
+          onStep={(direction) => {
+            seek(film.stops[direction < 0 ? index - 1 : rests ? index + 1 : index] ?? direction * end);
+            showPicture();
+          }}
           time={ended ? length : time - begin}
           length={length}
           precision={SLIDER_PRECISION_MS}

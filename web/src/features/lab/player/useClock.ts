@@ -8,16 +8,21 @@ export const prefersReducedMotion = (): boolean => globalThis.matchMedia?.("(pre
 
 // The clock runs from `begin` to `end`, and starts again when `film` or `begin` changes. If `end` changes, the clock
 // goes on from where it is. It pauses when it reaches `rest`. Without `autoplay`, or with reduced motion, the clock
-// waits there from the start.
-export function useClock(film: object, [begin, rest, end]: [number, number, number], autoplay: boolean) {
+// waits there from the start. A clock that has started by itself runs only while its picture is `inView`.
+export function useClock(
+  film: object,
+  [begin, rest, end]: [number, number, number],
+  autoplay: boolean,
+  inView: boolean,
+) {
   const runs = autoplay && !prefersReducedMotion();
-  const start = { film, begin, end, time: runs ? begin : rest, running: runs };
+  const start = { film, begin, end, time: runs ? begin : rest, running: runs, byUser: false };
   const [saved, setClock] = useState(start);
   const isNew = saved.film !== film || saved.begin !== begin;
   const clock = isNew ? start : saved.end === end ? saved : { ...start, time: runs ? saved.time : rest };
   if (clock !== saved) setClock(clock);
   const time = Math.min(clock.time, end);
-  const playing = clock.running && time < end;
+  const playing = clock.running && time < end && (inView || clock.byUser);
   useEffect(() => {
     if (!playing) return;
     let previous: number | undefined;
@@ -36,7 +41,8 @@ export function useClock(film: object, [begin, rest, end]: [number, number, numb
   return {
     time,
     playing,
-    setPlaying: (running: boolean) => setClock({ ...clock, running, time: running && time >= end ? begin : time }),
+    setPlaying: (running: boolean) =>
+      setClock({ ...clock, running, byUser: true, time: running && time >= end ? begin : time }),
     seek: (to: number) => setClock({ ...clock, running: false, time: Math.max(begin, Math.min(to, end)) }),
   };
 }
