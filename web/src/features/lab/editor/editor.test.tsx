@@ -90,6 +90,16 @@ describe("what the user has typed", () => {
     expect(asksBeforeLeaving()).toBe(false);
   });
 
+  it("is applied although the second click of a double click lands on Stop", async () => {
+    await open();
+    type("Seed", "77");
+    const { experiment } = await simulatedAfter(() => {
+      click("Apply", form("Cluster"));
+      fireEvent.click(form("Cluster").getByText("Stop"), { detail: 2 });
+    });
+    expect(experiment.seed).toBe(77);
+  });
+
   it("about several steps is applied together", async () => {
     await open();
     type("Sentence about step 2", "Second.");

@@ -18,7 +18,8 @@ export function TaskStatus({ task: { state, stop }, failure }: { task: Task; fai
     <div className="appears-late flex items-center gap-3 rounded-lg border border-line bg-panel px-3 py-2 text-[0.8125rem] shadow-sm">
       {state.label}…
       <progress aria-label={state.label} value={state.progress} className="min-w-0 flex-1 accent-accent" />
-      <Button small onClick={stop}>
+      {/* This button can appear under the pointer between the two clicks of a double click. */}
+      <Button small onClick={({ detail }) => detail < 2 && stop()}>
         Stop
       </Button>
     </div>
