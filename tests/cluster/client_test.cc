@@ -192,7 +192,7 @@ TEST_F(Client, ListsInPagesOrAll) {
   for (const char* key : {"a/1", "a/2", "b"}) ASSERT_EQ(Call({"put", key, "v"}).exit, 0);
   const RunResult first = Call({"list", "a/", "-limit", "1"});
   EXPECT_EQ(first.out, "a/1 = v\n");
-  EXPECT_THAT(first.err, HasSubstr("-after 'a/1'"));
+  EXPECT_THAT(first.err, HasSubstr("-after a/1\n"));
   EXPECT_EQ(Call({"list", "a/", "-after", "a/1"}).out, "a/2 = v\n");
   EXPECT_EQ(Call({"list", "-all", "-values=false"}).out, "a/1\na/2\nb\n");
   EXPECT_THAT(Call({"list", "b", "-json"}).out,
