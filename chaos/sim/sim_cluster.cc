@@ -756,6 +756,13 @@ bool SimCluster::HasTooFewCopies() {
     const bool needs_repair = machine.damaged && (!up(node) || status(node).repairing);
     if (!machine.lost_directory && !machine.old_copy && (!needs_repair || CanBeRepaired(node))) able |= SetOf(node);
   }
+  // An initial member that has started late votes only after a majority of the others has admitted it. That explains an
+  // outage only if one of those has lost data.
+  if (able != SetOf(size()) - 1) {
+    for (int node = 0; node < members(); ++node) {
+      if (up(node) && !status(node).may_vote) able &= ~SetOf(node);
+    }
+  }
   const auto configurations = safety_checker_.ActiveConfigurations();
   return std::any_of(configurations.begin(), configurations.end(),
                      [able](const MembershipChecker::Known* known) { return !known->quorum_config.IsQuorum(able); });

@@ -132,11 +132,18 @@ Line DescribeFrom(const Items& items, size_t from) {
 }
 
 Line StateOf(const RaftCore& core) {
-  return {{"term", core.term().value},        {"vote", core.voted_for()},
-          {"may_vote", core.may_vote()},      {"role", ToString(core.role())},
-          {"last", Of(core.log().last())},    {"commit", core.commit().value},
-          {"stable", core.stable().value},    {"config", Of(core.configuration())},
-          {"corrupt", core.needs_snapshot()}, {"timeout", core.timings().election_timeout.count()}};
+  // The specification has the stored right. A node whose vote is suspended in memory only does less than it may.
+  const bool may_vote = core.may_vote() || core.vote_suspended();
+  return {{"term", core.term().value},
+          {"vote", core.voted_for()},
+          {"may_vote", may_vote},
+          {"role", ToString(core.role())},
+          {"last", Of(core.log().last())},
+          {"commit", core.commit().value},
+          {"stable", core.stable().value},
+          {"config", Of(core.configuration())},
+          {"corrupt", core.needs_snapshot()},
+          {"timeout", core.timings().election_timeout.count()}};
 }
 
 // Asks the simulated disk, and not the node. Includes the snapshots that the node has renamed because of their damage.
