@@ -103,14 +103,16 @@ function arrange(step: Step, indexes: number[], limit = Infinity): LogsLayout {
 }
 
 // Omits columns, oldest first, until the picture fits into `width`. Columns in which a log ends are omitted last. The
-// highlighted entry, each node's first deleted entry and the last column always stay. Then rows wrap, and if even that
-// does not help, the result is too wide.
+// highlighted entry, the write that a client's step tells of, each node's first deleted entry and the last column always
+// stay. Then rows wrap, and if even that does not help, the result is too wide.
 export function layoutLogs(step: Step, width: number): LogsLayout {
   const nodes = presentNodes(step);
   const boxes = nodes.flatMap(boxesOf);
   let indexes = [...new Set(boxes.map(({ index }) => index))].sort((a, b) => a - b);
+  const told = step.kind === "client" ? boxes.filter(({ text }) => text && step.text.includes(` ${text} `)) : [];
   const needed = [
     indexes.at(-1),
+    Math.max(...told.map(({ index }) => index)),
     ...nodes.map(({ removed }) => removed?.[0]?.index),
     ...boxes.filter(({ focus }) => focus).map(({ index }) => index),
   ];

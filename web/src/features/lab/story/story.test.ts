@@ -33,6 +33,11 @@ describe("the picture of the logs", () => {
     ]);
     expect(layoutLogs(step, 300).columns.map(({ index }) => index)).toEqual([1, 4]);
   });
+  it("keeps the write that a client's step tells of in a narrow window", () => {
+    const nodes = [nodeOf("n1", [entry(1), entry(2)]), nodeOf("n2", [entry(1), entry(2), entry(3, true)])];
+    const step = { ...stepWith(0, "Client 2 sends the write key=value2 to n1.", nodes), kind: "client" as const };
+    expect(layoutLogs(step, 200).columns.map(({ index }) => index)).toEqual([2, 3]);
+  });
   it("shows a deleted entry after the entry that has replaced it", () => {
     const step = stepWith(0, "", [nodeOf("n1", [entry(1)], { removed: [entry(1)] })]);
     const [kept, deleted] = layoutLogs(step, 500).rows[0]!.boxes;
