@@ -8,7 +8,7 @@
 #   web.sh test           installs Node and Chromium, builds the server, and runs unit and e2e
 #   web.sh unit           component and reducer tests (Vitest)
 #   web.sh e2e            tests the page in Chromium with real clusters of build/release/bin/raftly-server
-#   web.sh layout         checks the pictures of all lessons and lectures in four window sizes; e2e checks only some
+#   web.sh layout         checks the pictures of all lessons, lectures and incidents in four window sizes; e2e checks some
 #   web.sh engine         used by `engine.sh test`: tests the lab's engine, the static site and saved pages
 #   web.sh site           writes the lab and the documentation to build/site; SITE_URL is its public address,
 #                         and REPOSITORY_URL that of the source code

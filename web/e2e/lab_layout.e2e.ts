@@ -1,5 +1,5 @@
-// Checks that lessons and lectures show their whole picture, with legible text, in small and large windows. By default,
-// the tests visit the most crowded screens. `tools/web.sh layout`, a part of the release check, visits all.
+// Checks that the lab's pages show their whole picture, with legible text, in small and large windows. By default, the
+// tests visit the most crowded screens. `tools/web.sh layout`, a part of the release check, visits all.
 import { deflateSync } from "node:zlib";
 import type { Page } from "playwright-core";
 import { describe, expect, it } from "vitest";
@@ -10,6 +10,7 @@ import { setUpLab } from "./support/lab";
 const EXHAUSTIVE = process.env["RAFTLY_EXHAUSTIVE"] === "1";
 const CROWDED = ["membership", "figure-8", "single-server-change"];
 const chosen = ({ name }: { name: string }) => EXHAUSTIVE || CROWDED.includes(name);
+const TALL_INCIDENTS = ["figure-8", "amnesiac-voter"];
 
 // The smallest legible fonts are in pixels. A lecture on a large screen is read from afar.
 const WINDOWS = [
@@ -22,10 +23,10 @@ const WINDOWS = [
 const server = setUpLab();
 
 // Runs in the page. Returns what hides a part of a picture, or makes a text in it smaller than `legible`.
-async function faultsOfPictures(legible: number): Promise<string[]> {
+async function faultsOfPictures([legible, within]: readonly [number, string]): Promise<string[]> {
   // A picture learns its size in the frame after it has appeared.
   for (let frame = 0; frame < 2; frame++) await new Promise(requestAnimationFrame);
-  const pictures = [...document.querySelectorAll("main [role=img]")];
+  const pictures = [...document.querySelectorAll(`${within} [role=img]`)];
   const faults = new Set(pictures.length > 0 ? [] : ["there is no picture"]);
   const inspect = (picture: Element) => {
     const { left, right, top, bottom } = (
@@ -52,7 +53,7 @@ async function faultsOfPictures(legible: number): Promise<string[]> {
     if (smallest.size < legible) faults.add(`"${smallest.text}" has ${smallest.size} px`);
   };
   pictures.forEach(inspect);
-  // With reduced motion, a player rests at its end. A click from a script goes back without scrolling.
+  // With reduced motion, a player rests at its end. Each step back also scrolls the player into view.
   const slider = document.querySelector<HTMLInputElement>("[data-player=paused] [type=range]");
   while (slider && slider.valueAsNumber > 0) {
     const before = slider.value;
@@ -64,8 +65,15 @@ async function faultsOfPictures(legible: number): Promise<string[]> {
   return [...faults];
 }
 
-const faultsAt = async (page: Page, place: string, legible: number) =>
-  (await page.evaluate(faultsOfPictures, legible)).map((fault) => `${place}: ${fault}`);
+const faultsAt = async (page: Page, place: string, legible: number, within = "main") =>
+  (await page.evaluate(faultsOfPictures, [legible, within] as const)).map((fault) => `${place}: ${fault}`);
+
+// Checks every step of a player in an article, from the last one back. "Next step" scrolls to the player.
+async function faultsOfRun(page: Page, place: string, legible: number): Promise<string[]> {
+  await page.getByLabel("Timeline").press("End");
+  await page.getByLabel("Next step").click();
+  return faultsAt(page, place, legible, "[data-player]");
+}
 
 const press = (page: Page, text: string) => page.locator(`button:text-is("${text}")`).click();
 
@@ -121,6 +129,21 @@ describe.each(WINDOWS)("at $width by $height", { timeout: 600_000 }, ({ width, h
     expect(await faultsAt(page, "without the rule", legible.lesson)).toEqual([]);
     await page.getByRole("switch").check();
     expect(await faultsAt(page, "with the rule", legible.lesson)).toEqual([]);
+  });
+
+  const incidents = INCIDENTS.filter(({ name }) => EXHAUSTIVE || TALL_INCIDENTS.includes(name));
+  it.each(incidents)("the incident $name shows its picture at each step of both runs", async ({ name }) => {
+    const page = await open(`/lab/${name}`);
+    const faults = await faultsOfRun(page, "without the protection", legible.lesson);
+    await page.getByRole("switch", { name: /^Replay with/ }).check();
+    faults.push(...(await faultsOfRun(page, "with the protection", legible.lesson)));
+    expect(faults).toEqual([]);
+  });
+
+  it.runIf(EXHAUSTIVE)("“Find a bug” shows its picture at each step", async () => {
+    const page = await open("/lab/find-a-bug");
+    await press(page, "Run 1,000 seeds");
+    expect(await faultsOfRun(page, "the damage", legible.lesson)).toEqual([]);
   });
 
   const lectures = INCIDENTS.filter(chosen).map(({ name }) => [name, `/lab/${name}#view=lecture`]);

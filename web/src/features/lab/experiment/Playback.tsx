@@ -42,7 +42,7 @@ export function Playback({ story, protections, autoplay, differs }: PlaybackProp
           protections={protections}
           autoplay={autoplay || chosen !== undefined}
           compact
-          captionFirst
+          inArticle
         />
       </div>
       <div className="flex flex-col gap-3">

@@ -18,9 +18,9 @@ export function Workspace({ lab }: { lab: Lab }) {
     if (id !== "run") setPane(id);
   };
   return (
-    <div className="flex h-dvh flex-col">
+    <div data-shows-run={showsRun || undefined} className="flex h-dvh flex-col">
       <Header lab={lab} />
-      <div className="flex min-h-0 flex-1">
+      <div className="flex min-h-0 flex-1 low:order-last">
         <main
           key={lab.subject}
           className={classNames("relative min-w-0 overflow-y-auto bg-panel wide:flex-1", showsRun && "flex-1")}
@@ -60,7 +60,10 @@ export function Workspace({ lab }: { lab: Lab }) {
           </div>
         </aside>
       </div>
-      <nav aria-label="Parts of the lab" className="flex border-t border-line bg-panel wide:hidden">
+      <nav
+        aria-label="Parts of the lab"
+        className="flex border-t border-line bg-panel wide:hidden low:border-t-0 low:border-b"
+      >
         {NARROW_PANES.map(({ id, title }) => {
           const current = id === (showsRun ? "run" : pane);
           return (
@@ -70,7 +73,7 @@ export function Workspace({ lab }: { lab: Lab }) {
               aria-current={current}
               onClick={() => choose(id)}
               className={classNames(
-                "-mt-px flex-1 border-t-2 py-3 font-medium",
+                "-mt-px flex-1 border-t-2 py-3 font-medium low:mt-0 low:border-t-0 low:border-b-2 low:py-1.5",
                 current ? "border-accent" : "border-transparent text-muted",
               )}
             >

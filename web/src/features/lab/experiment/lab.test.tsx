@@ -91,7 +91,7 @@ it("the page says that it simulates, what is off in both runs, and what its word
   expect(verdicts.getByText(story.off!.verdicts[0]!.finding!)).not.toBeVisible();
 });
 
-it("the player waits while most of its picture is out of view, unless the user presses Play", async () => {
+it("the player waits while a part of its picture is out of view, unless the user presses Play", async () => {
   let report: (entries: object[]) => void;
   vi.stubGlobal(
     "IntersectionObserver",
@@ -111,7 +111,7 @@ it("the player waits while most of its picture is out of view, unless the user p
     act(() => report?.([{ intersectionRatio }]));
     return document.querySelector<HTMLElement>("[data-player]")!.dataset["player"];
   };
-  expect([0.2, 0.9, 0].map(stateAt)).toEqual(["paused", "playing", "paused"]);
+  expect([0.9, 1, 0].map(stateAt)).toEqual(["paused", "playing", "paused"]);
   fireEvent.click(screen.getByLabelText("Play"));
   expect(stateAt(0.2)).toBe("playing");
 });

@@ -20,7 +20,7 @@ const PILL = "rounded-[0.8em] px-[0.55em] py-[0.15em] font-semibold dense:px-[0.
 
 export function Status({ node: { status, title, tallies, notes } }: { node: SceneNode }) {
   return (
-    <div className="flex flex-col items-center gap-[0.15em] pb-[0.4em] dense:pb-[0.2em] text-center leading-tight">
+    <div className="flex flex-col items-center gap-[0.15em] pb-[0.4em] dense:pb-[0.1em] text-center leading-tight">
       <b className={classNames("font-semibold", status !== "absent" && STATUS_COLOR[status])}>{title}</b>
       {tallies.map(({ isEnough, text }) => (
         <span
@@ -53,7 +53,7 @@ function Voters({ node }: { node: SceneNode }) {
   return node.voters.map(([title, ids]) => (
     <p
       key={title + ids}
-      className="appears mb-[0.4em] dense:mb-[0.2em] dense:leading-[1.15] flex flex-wrap content-start justify-center gap-x-[0.12em] small-80"
+      className="appears mb-[0.4em] dense:mb-[0.1em] dense:leading-[1.15] flex flex-wrap content-start justify-center gap-x-[0.12em] small-80"
     >
       <span className="w-full text-center text-muted">{title}</span>
       {ids.length === 0 && "unknown"}
@@ -107,7 +107,7 @@ function EntryBox({ entry: { text, state, notes, commitNote } }: { entry: Entry 
 }
 
 const SHELF =
-  "flex flex-col gap-[0.35em] rounded-[0.7em] border p-[0.3em] text-center dense:gap-[0.2em] dense:p-[0.1em]";
+  "flex flex-col gap-[0.35em] rounded-[0.7em] border p-[0.3em] text-center dense:gap-[0.1em] dense:p-[0.1em]";
 
 // Divides the memory or the disk of a node into rows. A deleted entry shares a row with the entry that has taken its
 // place, so that the following entries stay in line with their copies on other nodes.

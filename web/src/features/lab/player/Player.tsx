@@ -1,5 +1,5 @@
 // Plays one run of a story, or some of its steps. The picture leaves out whatever the run's trace does not report.
-import { useEffect, useMemo, useRef } from "react";
+import { useEffect, useLayoutEffect, useMemo, useRef } from "react";
 import type { Protection, RunName } from "@/api/lab";
 import type { Run, Step, Story } from "@/api/story";
 import { classNames } from "@/components/classNames";
@@ -31,8 +31,8 @@ interface PlayerProps extends Pick<PictureProps, "compact"> {
   onStep?: (step: number) => void;
   onEnd?: () => void;
   caption?: ((step: Step, index: number) => string) | false;
-  // Puts the caption above the picture, for pages on which the lower end of the picture may be out of sight.
-  captionFirst?: boolean;
+  // The player is part of a page that scrolls. It then fits itself into the window, with its caption above the picture.
+  inArticle?: boolean;
   details?: Partial<Details>;
   // Provides the words of the badges.
   protections?: Protection[] | undefined;
@@ -68,7 +68,7 @@ function RunPlayer({ story, played, caption = ({ text }) => text, asks, ...props
   const run = played === story.off ? "off" : "on";
   const rest = film.stops[props.to ?? concludingStep(story, run) ?? to]!;
   const box = useRef<HTMLDivElement>(null);
-  const inView = useInView(box);
+  const inView = useInView(box, props.inArticle ? 0.99 : 0.5);
   const showPicture = () => box.current!.scrollIntoView({ block: "nearest" });
   const { time, playing, setPlaying, seek } = useClock(film, [begin, rest, end], props.autoplay ?? false, inView);
   const [index, { count, t }] = [film.stepAt(time), film.clockAt(time)];
@@ -82,6 +82,13 @@ function RunPlayer({ story, played, caption = ({ text }) => text, asks, ...props
     [film, from, to],
   );
 
+  // `room` is only an estimate. If a scene needs more, the page follows, so that a picture that is in view stays there.
+  const height = useRef(Infinity);
+  useLayoutEffect(() => {
+    const { clientHeight } = box.current!;
+    if (props.inArticle && inView && clientHeight > height.current) showPicture();
+    height.current = clientHeight;
+  }, [scene]);
   useEffect(() => props.onStep?.(index), [index]);
   useEffect(() => void (ended && props.onEnd?.()), [ended, end, film]);
   useEffect(
@@ -108,7 +115,12 @@ function RunPlayer({ story, played, caption = ({ text }) => text, asks, ...props
   // An invisible copy of the longest caption reserves the room for all others.
   const [longest] = caption ? steps.map(caption).sort((a, b) => b.length - a.length) : [];
   return (
-    <div ref={box} data-player={playing ? "playing" : "paused"} className="flex min-h-0 flex-col gap-2 low:gap-1">
+    <div
+      ref={box}
+      data-player={playing ? "playing" : "paused"}
+      data-in-article={props.inArticle}
+      className="flex min-h-0 flex-col gap-2 low:gap-1"
+    >
       <Badges
         off={trace.experiment.off}
         compare={story.document.compare}
@@ -116,11 +128,14 @@ function RunPlayer({ story, played, caption = ({ text }) => text, asks, ...props
         explained={details.explained}
       />
       <Picture compact={props.compact} scene={scene} room={room} t={t} flights={flights} />
-      {/* The controls stay in the window if the picture is too high for it. */}
+      {/* The controls stay in the window, unless they could cover a picture that is playing. */}
       <div
         role="group"
         aria-label="Playback"
-        className="sticky bottom-0 -my-1 flex justify-center bg-panel py-1 *:max-w-xl"
+        className={classNames(
+          "-my-1 flex justify-center bg-panel py-1 *:max-w-xl",
+          !(props.inArticle && playing) && "sticky bottom-0",
+        )}
       >
         <Controls
           unit="step"
@@ -148,7 +163,7 @@ function RunPlayer({ story, played, caption = ({ text }) => text, asks, ...props
           data-longest={`Step 00: ${longest}`}
           className={classNames(
             "mx-auto grid w-full max-w-2xl text-center text-sm before:invisible before:font-semibold before:content-[attr(data-longest)] before:[grid-area:1/1] wide:text-base low:text-xs",
-            props.captionFirst && "order-first",
+            props.inArticle && "order-first low:order-none low:min-h-0 low:overflow-y-auto",
           )}
         >
           <span className="self-center [grid-area:1/1]">

@@ -28,7 +28,7 @@ export function geometryOf({ nodes, client }: Scene, width: number, isDense = fa
   const ring = width / 2 - 5;
   const angles = nodes.map((_, index) => (2 * Math.PI * index) / nodes.length);
   const depth = ring * (1 - Math.min(...angles.map(Math.cos)));
-  const flatness = isDense ? 0.76 : 1;
+  const flatness = isDense ? 0.68 : 1;
   const row = flatness * (nodes.length > FEW_NODES ? 7.4 : 6.2);
   const centres = angles.map(
     (angle, index): Point =>

@@ -1,17 +1,14 @@
 import { useEffect, useState, type RefObject } from "react";
 
-const VISIBLE_SHARE = 0.5;
-
-// Returns whether at least half of the picture inside `player` is in the window.
-export function useInView(player: RefObject<HTMLElement>): boolean {
+// Returns whether at least `share` of the picture inside `player` is in the window.
+export function useInView(player: RefObject<HTMLElement>, share: number): boolean {
   const [inView, setInView] = useState(true);
   useEffect(() => {
-    const observer = new IntersectionObserver(
-      (entries) => setInView(entries.at(-1)!.intersectionRatio >= VISIBLE_SHARE),
-      { threshold: VISIBLE_SHARE },
-    );
+    const observer = new IntersectionObserver((entries) => setInView(entries.at(-1)!.intersectionRatio >= share), {
+      threshold: share,
+    });
     observer.observe(player.current!.querySelector("[data-picture]")!);
     return () => observer.disconnect();
-  }, [player]);
+  }, [player, share]);
   return inView;
 }

@@ -57,7 +57,7 @@ export function SearchView({ off, protections }: { off: string[]; protections: P
                 step={wrongAnswerIn(story.on)}
                 caption={({ text }) => (text === story.on.outcome.text ? "Here the rule is broken." : text)}
                 compact
-                captionFirst
+                inArticle
               />
             </div>
           </section>
