@@ -187,3 +187,12 @@ it("a small phone shows a question, and the picture stays in view while the answ
   do expect(await faultsAt(page, "the answer", 9)).toEqual([]);
   while ((await page.locator("[data-player=playing]").count()) > 0);
 });
+
+it("a phone shows all nodes of a prepared run in the sandbox", async () => {
+  const { page } = await server.open("/lab/sandbox", { viewport: { width: 390, height: 720 } });
+  await press(page, "Split vote");
+  const bottomOf = (selector: string) => page.locator(selector).evaluate((box) => box.getBoundingClientRect().bottom);
+  const bar = (await page.getByRole("region", { name: "Time" }).boundingBox())!;
+  await page.locator("[data-picture] button[title]").nth(4).waitFor();
+  await expect.poll(async () => Math.floor(await bottomOf("[data-picture]"))).toBeLessThanOrEqual(Math.ceil(bar.y));
+});

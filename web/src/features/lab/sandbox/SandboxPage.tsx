@@ -33,7 +33,18 @@ function Sandbox({ start }: { start: Start }) {
     (off: string[]) => change({ ...latest.current.setup, off }, latest.current.t),
     [change],
   );
+  // Each new run scrolls the picture into view. A picture with other nodes has its height one frame after it appears.
+  const page = useRef<HTMLDivElement>(null);
+  const [runsBegun, setRunsBegun] = useState(0);
+  const size = recording?.diagram.nodes.length;
+  useEffect(() => {
+    if (runsBegun === 0) return;
+    const show = () => page.current?.querySelector("[data-picture]")?.scrollIntoView({ block: "nearest" });
+    const frame = requestAnimationFrame(() => setTimeout(show));
+    return () => cancelAnimationFrame(frame);
+  }, [runsBegun, size]);
   const begin = (next: Setup) => {
+    setRunsBegun(runsBegun + 1);
     change(next, 0);
     sandbox.setPlaying(!prefersReducedMotion());
   };
@@ -48,7 +59,7 @@ function Sandbox({ start }: { start: Start }) {
   const failed = task.state.status === "failed";
   return (
     <div data-busy={sandbox.busy || undefined} className="relative flex h-full flex-col">
-      <div className="relative min-h-0 flex-1 overflow-y-auto bg-page">
+      <div ref={page} className="relative min-h-0 flex-1 overflow-y-auto bg-page">
         <div className="mx-auto grid max-w-[100rem] grid-cols-1 gap-3 p-3">
           <div className="flex flex-wrap items-center gap-2">
             <h1 className="mr-2 text-lg font-bold">Sandbox</h1>
@@ -84,7 +95,7 @@ function Sandbox({ start }: { start: Start }) {
           {shown && <p className="-my-1 font-medium">{shown.hint}</p>}
           {start.damaged && setup === start.setup && <Problem>{DAMAGED_LINK}</Problem>}
           {recording && (
-            <Cluster key={recording.diagram.nodes.length} sandbox={sandbox} recording={recording}>
+            <Cluster key={size} sandbox={sandbox} recording={recording}>
               <Rules off={setup.off} onChange={switchOff} />
             </Cluster>
           )}
