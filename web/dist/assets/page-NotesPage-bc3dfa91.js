@@ -1,4 +1,4 @@
-import{r as e,j as t}from"./lab-640cf580.js";const n=`<h1 id="teach-with-the-lab">Teach with the lab</h1><p>These notes are for lecturers. The lab (<code>docs/lab.md</code>) has lessons for students who know nothing about consensus. Each lesson
+import{r as e,j as t}from"./lab-032b65b7.js";const n=`<h1 id="teach-with-the-lab">Teach with the lab</h1><p>These notes are for lecturers. The lab (<code>docs/lab.md</code>) has lessons for students who know nothing about consensus. Each lesson
 follows an online shop through a few runs of real Raft code. Before a decisive step, students predict what happens. In
 the exercises, they cause or prevent a failure, and the lab&#39;s checkers grade the run.</p>
 <p><strong>This page contains all answers.</strong></p>
@@ -35,7 +35,8 @@ minutes below are estimates for a student who works alone, including the exercis
 </tr>
 </tbody></table>
 <p>Use a link with <code>answers=covered</code> on your slides: let the class vote, and then select the most popular choice. Such a
-link covers the answer, but does not keep it secret. All answers are in the lesson&#39;s file, so do not use them for exams.</p>
+link saves a student&#39;s progress like any other. It covers the answer, but does not keep it secret. All answers are in the
+lesson&#39;s file, so do not use them for exams.</p>
 <h2 id="grade-in-a-terminal">Grade in a terminal</h2><p><code>raftly-lab grade</code> is the grader that the page uses. Without an attempt, it prints the task and the allowed choices:</p>
 <pre><code class="language-sh">bin/raftly-lab grade lab/lessons/3-commit.json lose-a-write
 bin/raftly-lab grade lab/lessons/3-commit.json lose-a-write split:n5,n4@before
@@ -415,7 +416,7 @@ lacks none.</li>
 <ul>
 <li><strong>Which protections prevent this stale price?</strong> (<code>which-read-rule read_confirmation</code>). A leader waits for replies to a
 new heartbeat before it answers. Asking a majority always works. Giving up after a timeout works here too, but only
-because n3 gives up before the others have a new leader.</li>
+because n3 has given up by the time the shop asks.</li>
 <li><strong>Fool a leader that gives up in time</strong> (<code>old-price slow:n3@early isolate:n3@early</code>). Let the clock of n3 run at half
 speed, a timeout before the price changes. Cut n3 off from all other servers, a timeout before the price changes. By
 its slow clock, n3 has not waited long enough to give up. The others have already elected a leader, which confirms the
@@ -467,9 +468,9 @@ fails.</li>
 <p>Solutions of the exercises:</p>
 <ul>
 <li><strong>Lose a write while the cluster shrinks</strong> (<code>two-majorities split:n5,n4@before</code>). Split the network, so that n5 and n4
-can talk only to each other, just before the voters change. n4 and n5 count three voters, and commit the order. n1, n2
-and n3 still count five, and elect a leader. This time the smaller group has the new list. Removing voters is as
-dangerous as adding them.</li>
+can talk only to each other, just before the voters change. n5 and its partner count three voters, and commit the
+order. The other three servers still count five, and elect a leader. This time the smaller group has the new list.
+Removing voters is as dangerous as adding them.</li>
 </ul>
 <p>Mistakes to expect:</p>
 <ul>
@@ -571,9 +572,10 @@ its steps, to which your screens refer.</li>
 and say in their feedback why they fail.</li>
 <li>Try your exercises with <code>raftly-lab grade</code>. This needs no build.</li>
 <li>Run <code>RAFTLY_REGENERATE=1 build/release/bin/lab_test --gtest_filter=&#39;*Lesson*&#39;</code>. The tests check that each screen
-finds its step, and that each exercise is solved by its solution but not by its start. They also add your lesson to
-this page.</li>
-<li>Run <code>tools/web.sh build</code> and <code>make lab</code> to see the lesson in the browser.</li>
+finds its step, and that each exercise is solved by its solution but not by its start. If an explanation names a
+server, they ask you for a proof that holds for every right attempt. They also add your lesson to this page.</li>
+<li>Run <code>tools/web.sh build</code> and <code>make lab</code> to see the lesson in the browser. <code>tools/web.sh layout</code> checks that its
+pictures are legible on a phone.</li>
 </ol>
 <h2 id="licence">Licence</h2><p>The lessons, these notes and the pictures that the lab draws are part of Raftly, under the MIT licence (<code>LICENSE</code>).
 You may copy, change, translate and publish them, also in paid courses, without asking. The licence has one condition:

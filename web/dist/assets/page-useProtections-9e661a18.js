@@ -1,1 +1,0 @@
-import{r as t,ac as c,aa as n}from"./lab-640cf580.js";function u(){const[e,s]=t.useState([]),[o,r]=t.useState();return t.useEffect(()=>void c().then(s,a=>r(n(a))),[]),{protections:e,failure:o}}export{u};
