@@ -152,6 +152,8 @@ describe.each(WINDOWS)("at $width by $height", { timeout: 600_000 }, ({ width, h
     async (_, path) => {
       const page = await open(path);
       const [position, next] = [page.getByText(/^Step \d+ of/), page.getByLabel("Next step")];
+      // The first slide is drawn again when the page has measured it.
+      await expect.poll(() => faultsAt(page, "at first", legible.lecture), { timeout: 30_000 }).toEqual([]);
       const faults: string[] = [];
       for (;;) {
         faults.push(...(await faultsAt(page, (await position.textContent())!, legible.lecture)));

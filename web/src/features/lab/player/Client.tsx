@@ -28,7 +28,7 @@ export const Client = memo(function Client({ client }: { client: NonNullable<Sce
   const isAnswered = exchange?.outcome === "answered" || exchange?.outcome === "wrong";
   return (
     <>
-      <p className="h-[1.6em] dense:h-[1.3em] truncate text-center small-85 text-muted first-letter:uppercase">
+      <p className="h-[1.6em] dense:h-[1.15em] dense:leading-[1.15] truncate text-center small-85 text-muted first-letter:uppercase">
         {receipts.length > 0 && `${name} has an OK for ${receipts.length > MAX_RECEIPTS ? "…, " : ""}`}
         <b className="font-semibold text-ink">{receipts.slice(-MAX_RECEIPTS).join(", ")}</b>
       </p>

@@ -145,7 +145,7 @@ function Log({ node, scene: { nodes, hasDisks } }: { node: SceneNode; scene: Sce
   const label = (text: string) => <p className="small-75 leading-none text-muted">{text}</p>;
   if (status === "absent") return <div />;
   return (
-    <div className="@container mx-auto flex w-full max-w-[13em] flex-col gap-[0.3em]">
+    <div className="@container mx-auto flex w-full max-w-[13em] flex-col gap-[0.3em] dense:max-w-none dense:gap-[0.1em]">
       {hasDisks && (
         <div
           className={classNames(

@@ -1,4 +1,4 @@
-import{r as e,j as t}from"./lab-032b65b7.js";const n=`<h1 id="teach-with-the-lab">Teach with the lab</h1><p>These notes are for lecturers. The lab (<code>docs/lab.md</code>) has lessons for students who know nothing about consensus. Each lesson
+import{r as e,j as t}from"./lab-ff432384.js";const n=`<h1 id="teach-with-the-lab">Teach with the lab</h1><p>These notes are for lecturers. The lab (<code>docs/lab.md</code>) has lessons for students who know nothing about consensus. Each lesson
 follows an online shop through a few runs of real Raft code. Before a decisive step, students predict what happens. In
 the exercises, they cause or prevent a failure, and the lab&#39;s checkers grade the run.</p>
 <p><strong>This page contains all answers.</strong></p>

@@ -1,1 +1,0 @@
-import{r as t,ae as c,ac as n}from"./lab-032b65b7.js";function u(){const[e,s]=t.useState([]),[o,r]=t.useState();return t.useEffect(()=>void c().then(s,a=>r(n(a))),[]),{protections:e,failure:o}}export{u};
