@@ -27,9 +27,9 @@ export interface UserAction {
 type Goal = (state: ClusterState) => boolean;
 
 interface Subjects {
-  // What the user has entered. Every report ends when it changes.
+  // The user's input. Every report ends when it changes.
   input?: unknown;
-  // What a confirmation describes, besides the cluster's situation.
+  // The subject of a confirmation, besides the cluster's situation.
   result?: unknown;
 }
 
